@@ -54,7 +54,7 @@ internal sealed class MailboxActor : ReceiveActor, IWithTimers
         Receive<MailboxMessages.GetRules>(OnGetRules);
         Receive<MailboxMessages.RulesPage>(OnRulesPage);
         Receive<MailboxMessages.LocateUser>(query =>
-            Sender.Tell(new MailboxMessages.UserLocation(PlacementTexts.Locate(_users, query.Name))));
+            Sender.Tell(new MailboxMessages.UserLocation(PlacementTexts.Locate(_users, Agent?.Report.Hosts ?? [], query.Name))));
         Receive<MailboxMessages.GetProgress>(_ => Sender.Tell(GetProgress()));
         Receive<MailboxMessages.CountClosures>(query => CountClosuresAsync(query.Next).PipeTo(Sender));
         Receive<ClusterMessages.UnreadableMessage>(_ => { });
@@ -213,8 +213,8 @@ internal sealed class MailboxActor : ReceiveActor, IWithTimers
         var plane = _services.DataPlane;
         var added = next.Backends.Except(_settings.Current.Mailboxes?.Backends ?? []).ToList();
         var count = Agent?.Predict(next.Rules) is { } order ? await plane.CountMisplacedAsync(order) : 0;
-        foreach (var backend in added)
-            count += (await plane.ListSessionsAsync(new SessionFilter(Backend: backend), int.MaxValue)).Length;
+        foreach (var filter in added.Select(backend => new SessionFilter(Backend: backend) { SkipsRoutedByUser = true }))
+            count += (await plane.ListSessionsAsync(filter, int.MaxValue)).Length;
         return new(count);
     }
 

@@ -1,6 +1,7 @@
 using System.Text;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Net.Mailboxes;
 using HaActors.Net.Model;
 
@@ -13,22 +14,27 @@ internal static class PlacementTexts
         string.Join(", ", placement.Hosts.Select(host => $"{host.Name} {DescribeState(host)}")) + $"; settings of {placement.Rules.Node}";
 
     /// <param name="name">At most <see cref="UserName.MaxLength"/> bytes.</param>
+    /// <param name="views">This node's checks. A host that is down keeps its users for a while, or with local storage for ever.</param>
     /// <returns>Null without a placement.</returns>
-    public static MailboxMessages.UserRow? Locate(UserDirectory users, string name)
+    public static MailboxMessages.UserRow? Locate(UserDirectory users, IEnumerable<HostView> views, string name)
     {
         if (users.Current is not { } locator)
             return null;
 
         var bytes = Encoding.UTF8.GetBytes(name);
         var place = locator.Locate(bytes);
+        var isDown = views.Any(view => view.Host == place.Host?.Name && view.Health is HostHealth.Down or HostHealth.Failed);
         var logins = users.Route(bytes, out _) switch
         {
-            UserRoute.Server => "accepted",
+            UserRoute.Server when !isDown => "accepted",
             UserRoute.Wait => "waiting",
             _ => "refused",
         };
         var key = Encoding.UTF8.GetString(UserName.Normalize(bytes, locator.Rules, new byte[UserName.MaxKeyLength]));
-        return new MailboxMessages.UserRow(key, place.Host?.Name ?? "", logins, Explain(place, locator.Placement));
+        var reason = Explain(place, locator.Placement);
+        if (isDown && !place.Host!.IsFailed)
+            reason += $"; {place.Host.Name} is down";
+        return new MailboxMessages.UserRow(key, place.Host?.Name ?? "", logins, reason);
     }
 
     /// <summary>Returns the texts of the problems by subject. Planned work causes each of them for a moment.</summary>

@@ -86,5 +86,17 @@ public sealed class PlacementRulesTests
         Assert.Contains("lb3 has not confirmed", problems["waiting"]);
     }
 
+    [Theory]
+    [InlineData(HostHealth.Up, "accepted", "the hash of the name")]
+    [InlineData(HostHealth.Down, "refused", "the hash of the name; a is down")]
+    public void User_of_a_host_that_is_down_is_shown_as_refused(HostHealth health, string logins, string reason)
+    {
+        var users = UserDirectory.Empty.With(PlacementOrder.Settled(MailboxRules.Shared("a")));
+
+        var row = PlacementTexts.Locate(users, [new("a", health, IsDrained: false)], "alice")!;
+
+        Assert.Equal(("a", logins, reason), (row.Server, row.Logins, row.Reason));
+    }
+
     private static HostView Up(string host) => new(host, HostHealth.Up, IsDrained: false);
 }
