@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Text;
+using System.Text.Unicode;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Log;
 
@@ -165,8 +166,12 @@ public sealed class ErrorResponses(ImmutableDictionary<int, ImmutableArray<byte>
     private static byte[] BuildResponse(int status, string reason, ReadOnlySpan<byte> body) =>
     [
         .. Encoding.ASCII.GetBytes(
-            $"HTTP/1.1 {status} {reason}\r\nContent-Length: {body.Length}\r\nContent-Type: text/html\r\nCache-Control: no-cache\r\n"
+            $"HTTP/1.1 {status} {reason}\r\nContent-Length: {body.Length}\r\nContent-Type: {TypeOf(body)}\r\nCache-Control: no-cache\r\n"
             + "Connection: close\r\n\r\n"),
         .. body,
     ];
+
+    // A page in another encoding has to name it in a meta element, which a charset in the header would override.
+    private static string TypeOf(ReadOnlySpan<byte> page) =>
+        Utf8.IsValid(page) && !Ascii.IsValid(page) ? "text/html; charset=utf-8" : "text/html";
 }

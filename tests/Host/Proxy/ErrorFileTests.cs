@@ -1,8 +1,9 @@
+using System.Text;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Proxy;
 
-/// <summary>Tests the pages that the node sends by itself.</summary>
+/// <summary>Tests the pages that the node generates.</summary>
 public sealed class ErrorFileTests : SiteProxyTest
 {
     private const string Page = "<h1>Sorry</h1>";
@@ -53,6 +54,18 @@ public sealed class ErrorFileTests : SiteProxyTest
         Assert.Equal((401, $"ID {reply["X-Id"]}", "close"), (reply.Status, reply.Body, reply["Connection"]));
         Assert.StartsWith("Basic realm=", reply["WWW-Authenticate"]);
         Assert.Equal(200, await StatusAsync("a.test/", Alice));
+    }
+
+    [Theory]
+    [InlineData("utf-8", "text/html; charset=utf-8")]
+    [InlineData("iso-8859-1", "text/html")]
+    public async Task Page_is_declared_as_utf8_only_if_it_is(string encoding, string type)
+    {
+        var page = Files.Write("429.html", "");
+        await File.WriteAllBytesAsync(page, Encoding.GetEncoding(encoding).GetBytes("Zu viele Anfragen für heute"));
+        Configure($"\"a.test\" {{ to = @A, rate-limit = \"0/1m\", backend.error-files.429 = \"{page}\" }}");
+
+        Assert.Equal(type, (await GetAsync("a.test/"))["Content-Type"]);
     }
 
     [Fact]
