@@ -139,7 +139,7 @@ internal static partial class KeySearch
     {
         "site-defaults" or "service-defaults" or "frontend-defaults" or "backend-defaults" or "server-defaults" or "check-defaults"
             or "clients" => "traffic",
-        "vip-defaults" or "track-defaults" or "placement" => "addresses",
+        "vip-defaults" or "track-defaults" or "provider-defaults" or "placement" => "addresses",
         _ => "node",
     };
 

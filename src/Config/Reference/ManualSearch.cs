@@ -33,6 +33,10 @@ internal static class ManualSearch
         var index = ManualIndex.Load();
         var singles = words.ConvertAll(word => Match(index, $" {word} "));
         List<Scores> pairs = [.. words.Zip(words.Skip(1), (first, second) => Match(index, $" {first} {second} ", $" {first}{second} "))];
+
+        // A command names its subject first, as in "server disable", and a task its verb.
+        if (words is [var subject, var verb])
+            pairs.Add(Match(index, $" {verb} {subject} "));
         var rarity = singles.Sum(each => each.Rarity);
         var best = Enumerable.Range(0, index.Topics.Count).MaxBy(Score);
         return Score(best) > 0 ? index.Topics[best] : null;
@@ -51,6 +55,8 @@ internal static class ManualSearch
 
     private static double Prefer(ManualTopic topic, string? area)
     {
+        if (area is "docs/cluster/" && topic.Link.StartsWith("docs/web/", StringComparison.Ordinal))
+            return 0;
         var factor = area is not null && topic.Link.StartsWith(area, StringComparison.Ordinal) ? AreaFactor : 1;
         if (topic.IsTask)
             return factor * TaskFactor;

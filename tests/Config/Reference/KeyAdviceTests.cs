@@ -108,6 +108,8 @@ public sealed class KeyAdviceTests
     [InlineData(Site, "ca", "ha.cluster.")]
     [InlineData(Site, "port", "ha.admin.")]
     [InlineData("ha.admin { # }", "password", "ha.vip-defaults.")]
+    [InlineData("ha.alerts { # }", "interval", "ha.provider-defaults.")]
+    [InlineData("ha.cluster { # }", "password", "docs/web/")]
     public void Key_of_an_unrelated_block_is_not_offered(string place, string word, string unrelated) =>
         Assert.DoesNotContain(unrelated, Read(place, $"{word} = x"));
 

@@ -73,6 +73,8 @@ public sealed class CommandCatalogTests : CommandTest
     [InlineData("node drain h1 --timeout 1m -timeout 2m", "--timeout")]
     [InlineData("h2:9110 leave", "works only on this machine")]
     [InlineData("h2:0 status", "1-65535")]
+    [InlineData("ban delete 203.0.113.7", "Did you mean haactors ban remove?")]
+    [InlineData("server disable", "#take-a-server-out-of-service")]
     public void Mistake_is_explained(string line, string expected) => Assert.Contains(expected, Parse(line).FindMistake());
 
     [Theory]
@@ -95,6 +97,12 @@ public sealed class CommandCatalogTests : CommandTest
         Assert.Contains(expected, shown.Select(each => each.Split(':')[0]));
         Assert.InRange(shown.Length, 1, 3);
     }
+
+    [Theory]
+    [InlineData("site disable")]
+    [InlineData("vip disable")]
+    public void Verb_alone_leads_to_no_command_of_another_subject(string line) =>
+        Assert.DoesNotContain("haactors leave", Parse(line).FindMistake());
 
     [Fact]
     public void Doctor_leads_to_the_status_and_not_to_a_key_with_a_similar_name()

@@ -24,7 +24,7 @@ internal static partial class CommandSearch
 
         // A word that few commands use says more.
         var rarity = words.Select((_, i) => Math.Log(1.0 + (commands.Count / (1.0 + weights.Values.Count(each => each[i] > 0))))).ToList();
-        var best = commands.Where(command => Score(command) > 0).OrderByDescending(Score).Take(MaxMatches).ToList();
+        var best = commands.Where(MentionsSubject).Where(command => Score(command) > 0).OrderByDescending(Score).Take(MaxMatches).ToList();
         if (root.FindSubcommand("edit") is { } edit && !best.Contains(edit) && phrases.Exists(NamesSetting))
             return [.. best.Take(MaxMatches - 1), edit];
         return best;
@@ -34,6 +34,10 @@ internal static partial class CommandSearch
             var sum = weights[command].Zip(rarity, (weight, factor) => weight * factor).Sum();
             return IsAdvanced(command) || HasOtherSubject(command, subjects) ? sum * SideFactor : sum;
         }
+
+        // Otherwise a verb alone would lead from "site disable" to leave, which disables the service.
+        bool MentionsSubject(Command command) =>
+            subjects.Count == 0 || subjects.Exists(subject => weights[command][words.IndexOf(subject)] > OptionWeight);
 
         bool NamesSetting(string phrase) => root.FindSubcommand(phrase) is null
             && KeySearch.FindAnywhere(phrase).Exists(match => match.IsCertain || AllowsSimilarKey(phrase));

@@ -106,7 +106,13 @@ internal static class UsageErrors
     private static string SuggestInGroup(Command group, string word)
     {
         var names = group.Subcommands.Where(command => !command.Hidden).Select(command => command.Name).ToList();
-        if (Spelling.Correct(word is "list" or "ls" or "get" or "status" ? "show" : word, names) is { } similar)
+        var verb = word switch
+        {
+            "list" or "ls" or "get" or "status" => "show",
+            "delete" or "del" or "rm" when names.Contains("remove") => "remove",
+            _ => word,
+        };
+        if (Spelling.Correct(verb, names) is { } similar)
             return $"Did you mean {group.GetFullName()} {similar}?";
         if (group.FindDefault() is { Arguments.Count: > 0 } show && !word.All(char.IsLetter))
             return $"Did you mean {show.GetFullName()} {word}?";
