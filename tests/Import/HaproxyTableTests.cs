@@ -77,6 +77,7 @@ public sealed class HaproxyTableTests
     [InlineData("gt 1048576", "1048577|5000000000|1, 2000000", "1048576|x|-2000000")]
     [InlineData("lt 1", "0|-5|x", "1|007")]
     [InlineData("5:7 9 20:", "5|7x|9|21", "4|8|19")]
+    [InlineData("gt 5368709120", "5368709121|99999999999999999999999", "2147483648|5368709120")]
     public void Number_of_a_header_is_compared(string patterns, string refused, string admitted)
     {
         var import = ImportRun.Of(haproxy: $"{Web}http-request deny if {{ req.hdr_val(K) {patterns} }}");

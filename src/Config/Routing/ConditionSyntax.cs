@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Numerics;
 using HaActors.Config.Values;
 using HaActors.Net.Files;
 using HaActors.Net.Model;
@@ -113,21 +114,22 @@ internal sealed class ConditionSyntax
     public static bool IsRawName(string name) => name.Length > 0 && !name.AsSpan().ContainsAny(" \t\"'(){},;=?&");
 
     /// <summary>Reads numbers, ranges or a comparison such as <c>gt 1</c>. Null if there are no values.</summary>
-    public HttpCondition? ParseRanges(int min, int max, Func<int, int, HttpCondition> within)
+    public HttpCondition? ParseRanges<T>(T min, T max, Func<T, T, HttpCondition> within)
+        where T : struct, IBinaryInteger<T>
     {
         return Values switch
         {
             [] => null,
             ["eq", var value] => Range(value),
             ["ge", var value] => within(Number(value), max),
-            ["gt", var value] => within(Number(value) + 1, max),
+            ["gt", var value] => within(Number(value) + T.One, max),
             ["le", var value] => within(min, Number(value)),
-            ["lt", var value] => within(min, Number(value) - 1),
+            ["lt", var value] => within(min, Number(value) - T.One),
             [var value] => Range(value),
             _ => new HttpCondition.Any([.. Values.Select(Range)]),
         };
 
-        int Number(string text)
+        T Number(string text)
         {
             try
             {

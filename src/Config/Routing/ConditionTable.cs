@@ -327,7 +327,7 @@ internal static class ConditionTable
             return null;
         var includesNegative = call.Values is ["le" or "lt", _];
         return call.ParseRanges(
-            0, LeadingNumber.Max, (first, last) => new HttpCondition.HeaderNumber(name, includesNegative ? int.MinValue : first, last));
+            0, LeadingNumber.Max, (first, last) => new HttpCondition.HeaderNumber(name, includesNegative ? long.MinValue : first, last));
     }
 
     private static HttpCondition.Percent? ParsePercent(ConditionSyntax call)

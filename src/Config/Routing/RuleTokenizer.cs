@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Numerics;
 using System.Text.RegularExpressions;
 using HaActors.Config.Values;
 using HaActors.Net.Model;
@@ -41,8 +42,9 @@ internal static partial class RuleTokenizer
 
     /// <summary>Parses a whole number.</summary>
     /// <exception cref="FormatException">The text is not a number, or is out of range.</exception>
-    public static int ParseNumber(string text, int min, int max) =>
-        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max
+    public static T ParseNumber<T>(string text, T min, T max)
+        where T : struct, IBinaryInteger<T> =>
+        T.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max
             ? number
             : throw new FormatException($"{text}: must be a whole number, {min}-{max}");
 

@@ -111,7 +111,7 @@ public abstract record HttpCondition
     public sealed record HeaderCount(string Name, bool SplitsAtCommas, int First, int Last) : HttpCondition;
 
     /// <summary>One of a header's comma-separated values starts with a number in the range (HAProxy <c>hdr_val</c>).</summary>
-    public sealed record HeaderNumber(string Name, int First, int Last) : HttpCondition;
+    public sealed record HeaderNumber(string Name, long First, long Last) : HttpCondition;
 
     /// <summary>
     /// Matches a percentage of the requests. Each request is assigned a number from 0 to 100, and matches if that number is at least

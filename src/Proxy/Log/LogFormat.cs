@@ -14,7 +14,10 @@ public sealed partial class LogFormat
 {
     public const string Json = "json", Combined = "combined", CombinedWithHost = "vhost_combined";
 
-    private const string TcpText = "%ci:%cp [%t] %ft %b/%s %Tw/%Tc/%Tt %B %ts %ac/%fc/%bc/%sc/%rc %sq/%bq";
+    public const string TcpText = "%ci:%cp [%t] %ft %b/%s %Tw/%Tc/%Tt %B %ts %ac/%fc/%bc/%sc/%rc %sq/%bq";
+
+    public const string HttpText =
+        "%ci:%cp [%tr] %ft %b/%s %TR/%Tw/%Tc/%Tr/%Ta %ST %B %CC %CS %tsc %ac/%fc/%bc/%sc/%rc %sq/%bq %hr %hs %{+Q}r";
 
     private readonly List<Part> _parts = [];
 
@@ -23,8 +26,7 @@ public sealed partial class LogFormat
     }
 
     /// <summary>HAProxy's httplog format, for requests.</summary>
-    public static LogFormat Http { get; } =
-        Parse("%ci:%cp [%tr] %ft %site/%server %TR/%Tw/%Tc/%Tr/%Ta %ST %B %CC %CS %tsc %ac/%fc/%bc/%sc/%rc %sq/%bq %hr %hs %{+Q}r");
+    public static LogFormat Http { get; } = Parse(HttpText.Replace("%b/%s", "%site/%server"));
 
     /// <summary>HAProxy's tcplog format, for connections.</summary>
     public static LogFormat Tcp { get; } = Parse(TcpText);

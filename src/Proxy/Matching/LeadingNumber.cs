@@ -3,11 +3,11 @@ namespace HaActors.Proxy.Matching;
 /// <summary>Reads a text as a whole number, as HAProxy does.</summary>
 public static class LeadingNumber
 {
-    /// <summary>The largest result. The number after it is still an int.</summary>
-    public const int Max = int.MaxValue - 1;
+    /// <summary>The largest result. With another digit, it is still a long.</summary>
+    public const long Max = 99_999_999_999_999_999;
 
     /// <summary>Returns the number that the text starts with, or 0. Unlike in HAProxy, a larger number does not overflow.</summary>
-    public static int Read(ReadOnlySpan<byte> text)
+    public static long Read(ReadOnlySpan<byte> text)
     {
         var isNegative = text.StartsWith((byte)'-');
         var number = 0L;
@@ -18,6 +18,6 @@ public static class LeadingNumber
             number = Math.Min((number * 10) + digit - '0', Max);
         }
 
-        return (int)(isNegative ? -number : number);
+        return isNegative ? -number : number;
     }
 }

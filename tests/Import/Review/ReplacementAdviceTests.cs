@@ -48,6 +48,28 @@ public sealed class ReplacementAdviceTests
             advice);
     }
 
+    [Theory]
+    [InlineData("bind *:443 ssl\nbind *:8443 ssl\nssl-f-use crt /a.pem acme ca domains example.com")]
+    [InlineData("bind *:443 ssl crt-list LIST")]
+    public void Certificate_that_is_renewed_outside_a_store_gets_them_too(string lines)
+    {
+        using var files = new TempFiles();
+        var list = files.Write("list", "/a.pem [acme ca domains example.com]");
+
+        var advice = Assert.Single(Review($"acme ca\ncontact ops@example.com\n{Web}{lines.Replace("LIST", list)}"));
+
+        Assert.Contains("ha.frontends.web.tls.acme { names = [\"example.com\"], email = \"ops@example.com\" }", advice);
+    }
+
+    [Theory]
+    [InlineData("HAPROXY_HTTP_LOG_FMT")]
+    [InlineData("HAPROXY_HTTPS_LOG_FMT")]
+    [InlineData("HAPROXY_TCP_LOG_FMT")]
+    [InlineData("HAPROXY_HTTP_CLF_LOG_FMT")]
+    [InlineData("HAPROXY_TCP_CLF_LOG_FMT")]
+    public void Log_format_that_haproxy_predefines_needs_no_environment(string variable) =>
+        Assert.Empty(Review($"{Web}bind *:80\nlog-format \"${{{variable}}} %ID\""));
+
     [Fact]
     public void Virtual_list_is_not_called_a_file_to_copy()
     {

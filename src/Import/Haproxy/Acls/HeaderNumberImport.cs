@@ -7,7 +7,7 @@ namespace HaActors.Import.Haproxy.Acls;
 /// <summary>Translates comparisons of <c>hdr_val</c> (HAProxy manual, section 7.1.2).</summary>
 internal static class HeaderNumberImport
 {
-    /// <summary>Returns one line for each pattern; null if one is negative, or larger than HAProxy's 32-bit value can be.</summary>
+    /// <summary>Returns one line for each pattern; null if one is negative or too large.</summary>
     /// <param name="words">Numbers and ranges. An operator applies to all numbers after it.</param>
     public static ImmutableArray<AclLine>? TryTranslate(string header, ImmutableArray<string> words)
     {
@@ -37,5 +37,5 @@ internal static class HeaderNumberImport
     };
 
     private static bool IsNumber(string text) =>
-        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number < LeadingNumber.Max;
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number < LeadingNumber.Max;
 }

@@ -109,8 +109,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
             ClassifyAction(NormalizeConnectionAction(line.WordsFrom(2)), isResponse: true) == ActionKind.Guard,
         ["tcp-request", not ("connection" or "session" or "content" or "inspect-delay"), ..] => true,
         ["filter", var name, ..] => name.StartsWith("lua.", StringComparison.Ordinal),
-        ["ssl-f-use", "crt", _] or ["ssl-f-use", "crt", _, "alpn", _] => false,
-        ["ssl-f-use", ..] => true,
+        ["ssl-f-use", ..] => AcmeOptions.RemoveFrom(line.Words) is not ([_, "crt", _] or [_, "crt", _, "alpn", _]),
         ["option", "checkcache"] => section.IsHttp,
         ["option", "http-restrict-req-hdr-names", not "preserve"] => section.IsHttp || HasHttpBackend,
         ["http-response" or "http-after-response", ..] =>

@@ -3,6 +3,10 @@ using HaActors.Import.Haproxy.Syntax;
 
 namespace HaActors.Import.Haproxy.Sections;
 
+/// <param name="Section">The name of its <c>acme</c> section.</param>
+/// <param name="Domains">Separated by commas.</param>
+internal sealed record RenewedCertificate(Statement Line, string File, string Section, string? Domains);
+
 /// <summary>Shows the keys that replace an <c>acme</c> section. They are not written, because a node would order at once.</summary>
 internal static class AcmeAdvice
 {
@@ -20,13 +24,12 @@ internal static class AcmeAdvice
             && line.Words.Any(word => maps.Any(map => word.Contains(map, StringComparison.Ordinal)));
     }
 
-    /// <summary>Reports each certificate of a <c>crt-store</c> that HAProxy renews.</summary>
+    /// <summary>Reports each certificate that HAProxy renews.</summary>
     public static void Report(ImmutableArray<HaproxySection> sections, HoconBlock ha, CertificateStores stores, ImportWarnings warnings)
     {
-        foreach (var (line, file) in stores.Loads.Where(load => load.Line.Words.Contains("acme")))
+        foreach (var (line, file, name, list) in stores.Renewed.Distinct())
         {
-            var name = line.ConsumeOption("acme");
-            var domains = line.ConsumeOption("domains")?.Split(',') ?? ["NAME"];
+            var domains = list?.Split(',') ?? ["NAME"];
             var settings = string.Join(", ", ListSettings(domains, sections.FirstOrDefault(each => IsAcme(each) && each.Name == name)));
             var entry = ImportNames.Sanitize(domains[0].TrimStart('*', '.'));
             string[] lines =
@@ -37,7 +40,7 @@ internal static class AcmeAdvice
                    let key = certificates.Count == 1 ? "acme" : $"acme-certificates.{entry}"
                    select $"ha.frontends.{frontend.Key}.tls.{key} {{ {settings} }}",
             ];
-            warnings.AddLoss(line, $"load crt {file} acme {name}", "the certificate is not renewed until you set tls.acme.",
+            warnings.AddLoss(line, $"{line.Keyword} crt {file} acme {name}", "the certificate is not renewed until you set tls.acme.",
                 isHarmless: lines.Length == 0);
             warnings.AddCorrection(line, "Add this to the node's file (docs/web/automatic-https.md). Once the node has its own "
                 + $"certificate, remove {file} from tls.certificates:", lines);

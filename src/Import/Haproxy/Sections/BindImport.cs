@@ -125,11 +125,17 @@ internal sealed record BindImport(
         foreach (var use in section.LinesOf("ssl-f-use").Where(_ => isTls))
         {
             if (use.Consume(1).ConsumeOption("crt") is { } certificate)
-                bind = bind.WithCertificate(global.CertificatePath(certificate, use));
-            if (use.Words is [_, "crt", _, "alpn", _])
+            {
+                var file = global.CertificatePath(certificate, use);
+                bind = bind.WithCertificate(file);
+                global.Stores.NoteRenewal(use, file);
+            }
+
+            var words = AcmeOptions.RemoveFrom(use.Words);
+            if (words is [_, "crt", _, "alpn", _])
                 warnings.AddChanged(use.Consume(), "ssl-f-use … alpn", "not imported: all certificates have the protocols of the bind.");
             // Any other option may restrict clients. SectionRuleImport reports it.
-            else if (use.Words is not [_, "crt", _])
+            else if (words is not [_, "crt", _])
                 bind = bind with { ClosedBy = use };
         }
 

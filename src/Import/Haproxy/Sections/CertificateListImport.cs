@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using HaActors.Config.Tls;
 using HaActors.Import.Haproxy.Acls;
+using HaActors.Import.Haproxy.Syntax;
 using HaActors.Net.Certificates;
 
 namespace HaActors.Import.Haproxy.Sections;
@@ -117,7 +118,8 @@ internal static partial class CertificateListImport
     private static BindCertificate ReadEntry(string text, Statement line, HaproxyGlobals global, ImportWarnings warnings)
     {
         var parts = EntryPattern().Match(text).Groups;
-        var (file, options) = (parts["file"].Value, SplitWords(parts["options"].Value));
+        var (file, written) = (parts["file"].Value, SplitWords(parts["options"].Value));
+        var options = AcmeOptions.RemoveFrom(written);
         var auth = new ClientAuthImport();
         var others = new List<string>();
         for (var i = 0; i < options.Length; i++)
@@ -143,6 +145,8 @@ internal static partial class CertificateListImport
         }
 
         var (path, filters) = (global.CertificatePath(file, line), SplitWords(parts["filters"].Value));
+        if (AcmeOptions.Find(written, "acme") is { } section)
+            global.Stores.Renewed.Add(new(line, path, section, AcmeOptions.Find(written, "domains")));
         var hasOtherNames = !filters.IsEmpty && !filters.ToHashSet(StringComparer.OrdinalIgnoreCase).SetEquals(ReadCertificateNames(path));
         if (hasOtherNames && auth.Verify is null)
         {

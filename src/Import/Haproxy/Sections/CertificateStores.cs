@@ -9,8 +9,8 @@ internal sealed class CertificateStores(RelativePaths paths, ImportWarnings warn
     private readonly Dictionary<string, string> _filesByReference = [];
     private readonly Dictionary<string, (string File, Statement Line)> _keysByCertificate = [];
 
-    /// <summary>Each <c>load</c> line, with the path of its certificate.</summary>
-    public List<(Statement Line, string File)> Loads { get; } = [];
+    /// <summary>The certificates that HAProxy renews, also those of <c>ssl-f-use</c> and <c>crt-list</c>.</summary>
+    public List<RenewedCertificate> Renewed { get; } = [];
 
     public void Read(ImmutableArray<HaproxySection> sections)
     {
@@ -30,6 +30,13 @@ internal sealed class CertificateStores(RelativePaths paths, ImportWarnings warn
 
     /// <summary>Returns the certificate file for <c>@STORE/NAME</c>; null if no store defines it.</summary>
     public string? Find(string reference) => _filesByReference.GetValueOrDefault(reference);
+
+    /// <summary>Consumes the options for ACME of a line that names one certificate.</summary>
+    public void NoteRenewal(Statement line, string file)
+    {
+        if (line.ConsumeOption("acme") is { } section)
+            Renewed.Add(new(line, file, section, line.ConsumeOption("domains")));
+    }
 
     /// <summary>Writes <c>key</c> if a node would not find the key file by its name. The setting needs a single certificate.</summary>
     public void WriteKey(HoconBlock tls, params string[] certificates)
@@ -64,7 +71,7 @@ internal sealed class CertificateStores(RelativePaths paths, ImportWarnings warn
             if (line.Keyword != "load" || line.ConsumeOption("crt") is not { } name)
                 continue;
             var file = paths.Resolve(Path.Combine(bases["crt-base"], name), line);
-            Loads.Add((line, file));
+            NoteRenewal(line, file);
             _filesByReference[$"@{store.Name}/{line.Consume(1).ConsumeOption("alias") ?? name}"] = file;
 
             // A certificate in an unnamed store can also be referred to by its file name alone.

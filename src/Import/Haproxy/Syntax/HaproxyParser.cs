@@ -80,7 +80,8 @@ internal static class HaproxyParser
             ".FILE" => file,
             ".LINE" => $"{number}",
             ".SECTION" => section,
-            _ => variables.TryGetValue(name, out var value) ? value : Environment.GetEnvironmentVariable(name),
+            _ when variables.TryGetValue(name, out var value) => value,
+            _ => PredefinedFormats.Find(name) ?? Environment.GetEnvironmentVariable(name),
         };
     }
 }
