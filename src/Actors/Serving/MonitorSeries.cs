@@ -115,7 +115,7 @@ internal sealed class MonitorSeries(MonitorSettings settings, ServerSettings ser
         Run?.AbandonAfter(Timeout);
     }
 
-    /// <summary>A URL that was already failing when the monitor passed is broken by itself, and earns no further turn.</summary>
+    /// <summary>A URL that was already failing when the monitor passed has a fault of its own, and earns no further turn.</summary>
     /// <param name="isNew">True if a URL has failed that was not failing before.</param>
     public void OnVisitorFailed(long now, bool isNew)
     {

@@ -10,7 +10,7 @@ public sealed record MailboxSettings(MailboxRules Rules, ImmutableArray<string> 
 /// <summary>Where the mailboxes are.</summary>
 public enum MailStorage
 {
-    /// <summary>On each server's own disk, so no user ever moves by itself.</summary>
+    /// <summary>On each server's own disk, so only the map moves users.</summary>
     Local,
 
     /// <summary>Every server can open every mailbox.</summary>

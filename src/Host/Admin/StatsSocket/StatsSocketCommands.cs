@@ -19,8 +19,8 @@ internal sealed class StatsSocketCommands
         ["set table"] = "haactors ban add blocks a client",
         ["set maxconn"] = "change the limit with haactors edit",
         ["set rate-limit"] = "change the limit with haactors edit",
-        ["set ssl"] = "replace the certificate's file, which the node loads by itself",
-        ["commit ssl"] = "replace the certificate's file, which the node loads by itself",
+        ["set ssl"] = "replace the certificate's file, which the node loads automatically",
+        ["commit ssl"] = "replace the certificate's file, which the node loads automatically",
         ["show ssl"] = "haactors certificate show lists the certificates",
     };
 
