@@ -33,6 +33,7 @@ internal sealed class VrrpInstanceImport(
             ha.GetOrAddBlock("node").SetQuoted("interface", _link);
         vip.Set("id", instance.ReadValue("virtual_router_id"), instance.FindLast("virtual_router_id")?.Head);
         var subnets = new SubnetRouteImport(instance, local, warnings);
+        _otherLinks.FindLinks(addresses);
         var byLink = addresses.Select(address => Place(address, subnets)).ToLookup(each => each.Link, each => each.Address);
         vip.SetList("addresses", byLink.Contains("") ? byLink[""] : byLink.FirstOrDefault() ?? Enumerable.Empty<HoconItem>());
         if (_link.Length > 0)
