@@ -212,7 +212,8 @@ internal sealed class MailboxActor : ReceiveActor, IWithTimers
     {
         var plane = _services.DataPlane;
         var added = next.Backends.Except(_settings.Current.Mailboxes?.Backends ?? []).ToList();
-        var count = Agent?.Predict(next.Rules) is { } order ? await plane.CountMisplacedAsync(order) : 0;
+        var nodes = _snapshot?.View.Nodes.Values.Select(node => $"{node.Address.Host}".Trim('[', ']')) ?? [];
+        var count = Agent?.Predict(next.Rules, nodes) is { } order ? await plane.CountMisplacedAsync(order) : 0;
         foreach (var filter in added.Select(backend => new SessionFilter(Backend: backend) { SkipsRoutedByUser = true }))
             count += (await plane.ListSessionsAsync(filter, int.MaxValue)).Length;
         return new(count);

@@ -108,11 +108,15 @@ internal sealed class PlacementAgent
     }
 
     /// <summary>Returns the placement that other rules would give once all nodes have them; null while there is none.</summary>
-    public PlacementOrder? Predict(MailboxRules rules)
+    /// <param name="nodes">The addresses of the members, which become the hosts if the rules turn <c>to-nodes</c> on.</param>
+    public PlacementOrder? Predict(MailboxRules rules, IEnumerable<string> nodes)
     {
         if (Order?.Placement is not { } last)
             return null;
-        var hosts = PlacementRules.ChooseHosts(last, rules, views: rules.Hosts.IsEmpty ? [Report.Hosts] : []);
+        var view = Order.Rules.Hosts.IsEmpty
+            ? Report.Hosts
+            : [.. nodes.Select(node => new HostView(node, HostHealth.Up, IsDrained: false))];
+        var hosts = PlacementRules.ChooseHosts(last, rules, views: rules.Hosts.IsEmpty ? [view] : []);
         return new PlacementOrder(rules, last with { Hosts = hosts }, IsSettled: false);
     }
 

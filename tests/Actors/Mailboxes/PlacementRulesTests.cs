@@ -98,5 +98,17 @@ public sealed class PlacementRulesTests
         Assert.Equal(("a", logins, reason), (row.Server, row.Logins, row.Reason));
     }
 
+    [Fact]
+    public void Preview_of_a_change_to_the_nodes_has_their_addresses_as_hosts()
+    {
+        var agent = new PlacementAgent("lb1", StoredMailboxes.None);
+        agent.Configure(Pair, nowUnixMs: 0);
+        agent.Step(new PlacementInput(TimeSpan.Zero, Peers: [], BothUp));
+
+        var order = agent.Predict(MailboxRules.Shared(), ["10.0.0.11", "10.0.0.12"])!;
+
+        Assert.Equal(["10.0.0.11", "10.0.0.12"], order.Placement.Hosts.Select(host => host.Name));
+    }
+
     private static HostView Up(string host) => new(host, HostHealth.Up, IsDrained: false);
 }
