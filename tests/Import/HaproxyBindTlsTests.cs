@@ -10,6 +10,16 @@ public sealed class HaproxyBindTlsTests : IDisposable
 
     public void Dispose() => _ca.Dispose();
 
+    [Theory]
+    [InlineData("a.test", false)]
+    [InlineData("b.test", true)]
+    public void Second_default_certificate_gets_a_warning_only_for_another_name(string name, bool warns)
+    {
+        var import = Import($"default-crt {Bundle("a.test")} default-crt {Bundle(name)}");
+
+        Assert.Equal(warns, import.Warnings.Any(warning => warning.Contains("is a default", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void Tls_options_from_the_global_section_and_bind_lines_are_imported()
     {

@@ -45,9 +45,10 @@ internal sealed record BindImport(
                     isTls = true;
                     break;
                 case "crt" or "default-crt":
-                    if (line[i] == "default-crt" && !bind.Certificates.IsEmpty)
+                    var path = global.CertificatePath(value, line);
+                    if (line[i] == "default-crt" && bind.Certificates is [var main, ..] && !CertificateListImport.AreAlike(main.File, path))
                         warnings.AddChanged(line, $"bind … default-crt {value}", "only the first certificate of the bind is a default.");
-                    bind = bind.WithCertificate(global.CertificatePath(value, line));
+                    bind = bind.WithCertificate(path);
                     i++;
                     break;
                 case "crt-list":

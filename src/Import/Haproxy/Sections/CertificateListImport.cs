@@ -94,6 +94,10 @@ internal static partial class CertificateListImport
         return entries.DistinctBy(entry => entry.Name).Where(entry => hasWildcard || entry.Auth != fallback).ToImmutableArray();
     }
 
+    /// <summary>True if a node treats the second certificate as a counterpart of the first, such as its RSA version.</summary>
+    public static bool AreAlike(string first, string second) =>
+        ReadCertificateNames(first) is [var name, ..] && ReadCertificateNames(second).Contains(name);
+
     public static void Write(HoconBlock tls, ClientAuthImport fallback, IEnumerable<(string Name, ClientAuthImport Auth)> byName)
     {
         if (fallback.Verify is not null)
