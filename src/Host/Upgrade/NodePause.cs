@@ -21,6 +21,8 @@ internal sealed class NodePause(NodeServices services, GuardianLink guardian, Fu
     /// <summary>Follows a node's name in the refusal while that node is being upgraded.</summary>
     public const string RivalSuffix = " is being upgraded; try again when it has finished";
 
+    private const string NoRelay = "the nodes cannot pass segments to each other; see status, and check that no VIP has drain-timeout = 0s";
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(30);
@@ -50,7 +52,7 @@ internal sealed class NodePause(NodeServices services, GuardianLink guardian, Fu
     {
         await WaitUntilSettledAsync();
         return (await GetOutlookAsync()).Obstacle
-            ?? (services.Relay.KeepsConnections ? null : "the nodes cannot pass segments to each other (see status)");
+            ?? (services.Relay.KeepsConnections ? null : NoRelay);
     }
 
     public async Task<PauseOutlook> GetOutlookAsync()
