@@ -187,7 +187,12 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
     private void LogChanges(List<IntentEntry> changes)
     {
         foreach (var entry in changes.Take(MaxLoggedEntries))
-            _log.Info("Operator command on {0}: {1} is {2}", entry.Node, entry.Key, Describe(entry));
+        {
+            var isHold = changes.Exists(each => each.Key.Kind == IntentKey.ServerHold && each.Stamp == entry.Stamp);
+            var source = isHold ? "hold-failed-servers" : "Operator command";
+            _log.Info("{0} on {1}: {2} is {3}", source, entry.Node, entry.Key, Describe(entry));
+        }
+
         if (changes.Count > MaxLoggedEntries)
             _log.Info("Operator commands changed {0} more settings", changes.Count - MaxLoggedEntries);
     }

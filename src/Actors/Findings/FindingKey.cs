@@ -28,7 +28,8 @@ internal readonly record struct FindingKey(string Group, string Subject)
     {
         SubjectKind.Node => new(Node, node),
         SubjectKind.Machine => new(row.KindName, node),
-        SubjectKind.Server => new(Server, subject),
+        // An open alert is not sent again for a new reason, so a hold would go unnoticed behind that of the server's failure.
+        SubjectKind.Server when row.Kind != ProblemKind.HeldServer => new(Server, subject),
         SubjectKind.Certificate => new("certificate", subject),
         _ => new(row.KindName, subject),
     };

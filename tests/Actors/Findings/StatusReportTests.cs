@@ -224,6 +224,14 @@ public sealed class StatusReportTests
         Assert.Empty(status.Observations.Service.Faults);
     }
 
+    [Fact]
+    public void Hold_of_a_server_has_another_key_than_its_failure()
+    {
+        var hold = new StatusMessages.ProblemRow(ProblemKind.HeldServer, ProblemSeverity.Warning, "", "");
+
+        Assert.Equal($"held-server {Address}", $"{FindingKey.OfProblem(hold, Address, "h1")}");
+    }
+
     private static Outcome OutcomeOfRequests(StatusReport status) => status.OutcomeOf(Key, [], Sites, needsRequest: true);
 
     private static ClusterSnapshot Down(ClusterSnapshot snapshot, string node) => Backends.Aggregate(
