@@ -65,10 +65,17 @@ public sealed class ReplacementAdviceTests
     [InlineData("HAPROXY_HTTP_LOG_FMT")]
     [InlineData("HAPROXY_HTTPS_LOG_FMT")]
     [InlineData("HAPROXY_TCP_LOG_FMT")]
-    [InlineData("HAPROXY_HTTP_CLF_LOG_FMT")]
-    [InlineData("HAPROXY_TCP_CLF_LOG_FMT")]
     public void Log_format_that_haproxy_predefines_needs_no_environment(string variable) =>
         Assert.Empty(Review($"{Web}bind *:80\nlog-format \"${{{variable}}} %ID\""));
+
+    [Fact]
+    public void Predefined_common_log_format_is_refused_with_its_replacement()
+    {
+        var advice = Assert.Single(Review($"{Web}bind *:80\nlog-format \"${{HAPROXY_HTTP_CLF_LOG_FMT}} %ID\""));
+
+        Assert.Contains("log-format = combined", advice);
+        Assert.DoesNotContain("/etc/default", advice);
+    }
 
     [Fact]
     public void Virtual_list_is_not_called_a_file_to_copy()

@@ -46,12 +46,10 @@ internal static class HaproxyParser
             }
 
             // HAProxy expands an unset variable to nothing, which could turn a specific address into the wildcard address.
-            var error = words.Error ?? (words.UnsetVariables.Count > 0
-                ? $"{string.Join(", ", words.UnsetVariables.Distinct())} is not set. Run the import with HAProxy's environment."
-                : null);
+            var error = words.Error ?? DescribeUnset(words.UnsetVariables);
             if (error is not null && blocks.IsActive)
                 warnings.AddBlocker(statement, statement.Keyword, isKept || isDirective ? error : $"not imported: {error}");
-            if (words.UnsetVariables.Count > 0)
+            if (!words.UnsetVariables.All(PredefinedFormats.IsUnsupported))
                 warnings.SetCause(statement, BlockerCause.UnsetVariable);
             if (blocks.TryProcessDirective(statement.Keyword, string.Join(' ', statement.Arguments)) || !blocks.IsActive)
                 continue;
@@ -83,5 +81,14 @@ internal static class HaproxyParser
             _ when variables.TryGetValue(name, out var value) => value,
             _ => PredefinedFormats.Find(name) ?? Environment.GetEnvironmentVariable(name),
         };
+    }
+
+    private static string? DescribeUnset(IReadOnlyCollection<string> variables)
+    {
+        if (variables.FirstOrDefault(PredefinedFormats.IsUnsupported) is { } format)
+            return $"{format} is not supported. Delete the line, and set log-format = combined in the result.";
+        return variables.Count == 0
+            ? null
+            : $"{string.Join(", ", variables.Distinct())} is not set. Run the import with HAProxy's environment.";
     }
 }
