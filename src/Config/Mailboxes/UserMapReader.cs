@@ -12,6 +12,9 @@ internal sealed class UserMapReader(MailboxRules rules, HostNames hosts)
     // A wrong file must not produce one error per line.
     private const int MaxErrors = 10;
 
+    // A reload merges the file with the cluster's, in which the same user may be spelled differently.
+    private const string MergeAdvice = "; if your file lacks one of these lines, config fetch gets the cluster's version";
+
     private readonly Dictionary<ulong, string> _entries = [];
     private readonly Dictionary<ulong, int> _lineNumbers = [];
     private readonly Dictionary<string, string?> _hostsByText = [];
@@ -59,6 +62,6 @@ internal sealed class UserMapReader(MailboxRules rules, HostNames hosts)
         var hash = UserMap.Hash(UserName.Normalize(name, rules, stackalloc byte[UserName.MaxKeyLength]));
         if (_entries.TryAdd(hash, host))
             _lineNumbers[hash] = line.Number;
-        return _entries[hash] == host ? null : $"must not contradict line {_lineNumbers[hash]}, which names {_entries[hash]}";
+        return _entries[hash] == host ? null : $"must not contradict line {_lineNumbers[hash]}, which names {_entries[hash]}{MergeAdvice}";
     }
 }
