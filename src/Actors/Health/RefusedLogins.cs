@@ -10,11 +10,13 @@ namespace HaActors.Actors.Health;
 internal sealed class RefusedLogins
 {
     private HashSet<string> _excused = [];
-    private HashSet<string> _usable = [];
+    private HashSet<string>? _usable;
 
     /// <param name="results">The results of the servers that may get new clients.</param>
-    public void Update(IReadOnlyCollection<HealthMessages.ServerChecked> results)
+    /// <param name="wasUsable">Whether a server was in service before the reload or upgrade that has created this object.</param>
+    public void Update(IReadOnlyCollection<HealthMessages.ServerChecked> results, Func<string, bool> wasUsable)
     {
+        _usable ??= [.. results.Select(result => result.Server).Where(wasUsable)];
         var isRefusedEverywhere = !results.Any(Passes);
         _excused = [.. results.Where(result => IsRising(result) || (isRefusedEverywhere && MayServe(result))).Select(each => each.Server)];
         _usable = [.. results.Where(result => Apply(result).State.IsUsable()).Select(result => result.Server)];
@@ -33,7 +35,7 @@ internal sealed class RefusedLogins
     private bool MayServe(HealthMessages.ServerChecked result) => result.Last switch
     {
         { Ok: false, Refusal.HidesRole: false } or { IsLastResort: true } => true,
-        { Code: ProbeCode.L7STS, Refusal.Kind: RefusalKind.Full, Manager: ManagerOpinion.None } => _usable.Contains(result.Server),
+        { Code: ProbeCode.L7STS, Refusal.Kind: RefusalKind.Full, Manager: ManagerOpinion.None } => _usable!.Contains(result.Server),
         // A server may delay its verdict on a password beyond the timeout.
         { Late: not LateResponse.None } => _excused.Contains(result.Server),
         _ => false,

@@ -55,11 +55,11 @@ internal sealed class ServerCheck(
     /// <summary>How many more times the first probe is retried if it cannot connect. See <see cref="OwnFrontends"/>.</summary>
     public int StartRetries { get; set; }
 
-    /// <summary>Whether the check can continue with new settings, because they differ only in traffic handling or in warnings.</summary>
+    /// <summary>Whether the check can continue with new settings, because they differ only in how traffic is handled.</summary>
     public bool Matches(BackendSettings nextBackend, ServerSettings next, SettingsComparer comparer) =>
         _check.Runs == 0
         && nextBackend.Title == backend.Title
-        && nextBackend.CheckOf(next) is { } check && comparer.AreEqual(_check, check with { WarnsIfFull = _check.WarnsIfFull })
+        && comparer.AreEqual(_check, nextBackend.CheckOf(next))
         && comparer.AreEqual(server, next with { Weight = server.Weight, Backup = server.Backup, Priority = server.Priority });
 
     /// <summary>Starts probing from the server's last known state.</summary>

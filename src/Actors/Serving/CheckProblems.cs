@@ -78,7 +78,7 @@ internal sealed class CheckProblems(TimeProvider time)
         var isRefusing = last.Refusal?.Kind == RefusalKind.Full && server.Condition != ServerCondition.Down;
         if (check?.WarnsIfFull == true && (isRefusing || (before.IsFull && !isAdmitted)))
             next = next with { FullSince = before.FullSince ?? now, FullAt = now, IsFull = now - (before.FullSince ?? now) >= delay };
-        else if (now - before.FullAt > MaxRefusalGapSeconds)
+        else if (check?.WarnsIfFull != true || now - before.FullAt > MaxRefusalGapSeconds)
             next = next with { FullSince = null, IsFull = false };
         return next is { Certificate: null, FullSince: null, LacksGrant: false } ? null : next;
     }

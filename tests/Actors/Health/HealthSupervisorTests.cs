@@ -48,8 +48,7 @@ public sealed class HealthSupervisorTests : VirtualTimeTest
         Until(() => starts.All.Count == 4 + 1);
         Assert.Equal(0, starts.Ended);
 
-        var quiet = Samples.Backend with { PreferLocal = true, Check = Samples.Backend.Check! with { WarnsIfFull = false } };
-        Reload(quiet, more with { Check = Samples.Check with { Fall = 9 } });
+        Reload(Samples.Backend with { PreferLocal = true }, more with { Check = Samples.Check with { Fall = 9 } });
         Until(() => starts.All.Count == 5 + 3);
         Assert.Equal(3, starts.Ended);
 

@@ -94,7 +94,8 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
         if (_outsiders.Barred.Count > 0)
             checks = checks.ToDictionary(each => each.Key, each => _outsiders.Apply(each.Value));
         var inService = backend.Servers.Where(server => admin.OwnStateOf(server) == AdminState.Ready && !IsExcluded(server));
-        _logins.Update([.. inService.Select(server => checks.GetValueOrDefault(server.Name)).OfType<HealthMessages.ServerChecked>()]);
+        _logins.Update(
+            [.. inService.Select(server => checks.GetValueOrDefault(server.Name)).OfType<HealthMessages.ServerChecked>()], WasUsable);
         _shared.Update(backend, [.. backend.Servers.Where(server => MayBePrimary(backend, server))], checks, Primary);
         var writers = backend.Servers.Where(server => MayBePrimary(backend, server) || RoleOf(backend, server) == DatabaseRole.Writable)
             .Select(Describe).ToList();
@@ -111,7 +112,7 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
         {
             // The primary counts as a server that admits the check, so a replica that refuses it is no last resort.
             var known = inService.Where(server => results.ContainsKey(server.Name));
-            _replicaLogins.Update([.. known.Select(server => Select(results[server.Name]))]);
+            _replicaLogins.Update([.. known.Select(server => Select(results[server.Name]))], WasUp);
             return;
         }
 
@@ -128,6 +129,11 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
             publish(new EventMessages.WarningRaised(name, warning));
         if (before.Latest is { } previous && previous != Primary.Latest && _shared.ReplacesForLock(previous))
             publish(new EventMessages.LockedWriterReplaced(name, previous));
+
+        bool WasUp(string server) => services.HealthStates.LastStates.Get(name, server)?.IsUp == true;
+
+        // A reload may have changed the role, and a replica must get no writes.
+        bool WasUsable(string server) => MayHavePrimary(backend) ? server == Primary.Server : WasUp(server);
 
         bool IsExcluded(ServerSettings server) => admin.StateOf(server) == AdminState.Maint || admin.AgentDownReason(server) is not null;
 

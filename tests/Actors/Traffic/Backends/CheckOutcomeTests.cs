@@ -60,6 +60,20 @@ public sealed class CheckOutcomeTests : VirtualTimeTest
     }
 
     [Theory]
+    [InlineData(DatabaseRole.Primary, "s1")]
+    [InlineData(DatabaseRole.Replica, "")]
+    public void Full_primary_stays_in_service_across_a_reload(DatabaseRole roleBefore, string pool)
+    {
+        var before = Run(Database with { Role = new(roleBefore, default) }, "up replica", "full full");
+        before.Tell(PoisonPill.Instance);
+        Advance(Tick);
+
+        Run(Database, "full full");
+
+        Assert.Equal(pool, Pool);
+    }
+
+    [Theory]
     [InlineData("check s1: bad password.", "rejected rejected")]
     [InlineData("haactors lb set-server app s2 --state maint", "up replica", "down up", "up down")]
     public void Status_names_the_cause_or_the_way_out(string text, params string[] steps)
@@ -114,7 +128,9 @@ public sealed class CheckOutcomeTests : VirtualTimeTest
                 Late = found == "awaited" ? LateResponse.Awaited : LateResponse.None,
                 IsOwnLinkDown = found == "unlinked",
             };
-            backend.Tell(new HealthMessages.ServerChecked("app", $"s{index + 1}", state, last, Clock.GetUtcNow()));
+            var result = new HealthMessages.ServerChecked("app", $"s{index + 1}", state, last, Clock.GetUtcNow());
+            Services.Traffic.HealthStates.Set(settings.Servers[index], result);
+            backend.Tell(result);
             Advance(Tick);
         }
 
