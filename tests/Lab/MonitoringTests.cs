@@ -39,7 +39,7 @@ public sealed class MonitoringTests
             $"while sleep 2; do test -e {mayType} || continue; "
             + "printf '\\0331'; sleep 1; printf 5; sleep 1; printf 'disable server app/s1\\r'; "
             + $"done | TERM=xterm script -qec 'stty rows 40 cols 130; until hatop -s {StatsSocket}; do sleep 1; done' /dev/null");
-        foreach (var word in new[] { "HaActors", "www", "app", "s1", "L4OK", "BACKEND" })
+        foreach (var word in new[] { "HAProxy", "www", "app", "s1", "L4OK", "BACKEND" })
             Poll.Until(() => File.ReadAllText(screen).Contains(word, StringComparison.Ordinal), WaitTimeout, $"HATop shows {word}");
 
         File.WriteAllText(mayType, "");
