@@ -215,9 +215,12 @@ internal sealed partial record PrimaryChoice
         return eligible.Find(each => IsPromoted(each) && !(hasPrimary && Claims[each.Name].HasRestarted));
     }
 
-    // A promotion can break the probe that is running, so single failures do not count.
     private bool IsPromotable(PrimaryCandidate server) => server.IsReplica
-        || (Promotable.Contains(server.Name) && !server.IsExcluded && (server.IsPrimary || server.Check?.State == HealthState.Standby));
+        || (Promotable.Contains(server.Name) && !server.IsExcluded && (server.IsPrimary || KeepsRunning(server.Check)));
+
+    // A promotion can break the probe that is running, so single failures do not count. A full server is down and then rises, but runs.
+    private static bool KeepsRunning(HealthMessages.ServerChecked? result) =>
+        result is { State: HealthState.Standby or HealthState.GoingUp } or { Last.Refusal.Kind: RefusalKind.Full };
 
     private bool StaysStale(PrimaryCandidate server, IReadOnlyList<PrimaryCandidate> servers, DateTimeOffset now)
     {

@@ -35,6 +35,10 @@ public sealed class PrimaryChoiceTests
     [InlineData("b", "primary replica", "primary restarted", "failing restarted", "primary restarted")]
     [InlineData("", "primary replica", "primary primary", "primary down")]
     [InlineData("", "primary replica", "down primary", "down down", "primary down")]
+    [InlineData("", "primary replica", "full full", "full rising", "full primary", "full down", "primary down")]
+    [InlineData("b", "primary replica", "primary full", "primary rising", "primary primary")]
+    [InlineData("a", "primary replica", "primary full", "primary rising", "primary restarted")]
+    [InlineData("a", "primary replica", "primary full", "primary down", "primary rising", "primary primary")]
     [InlineData("", "primary senior", "primary down")]
     [InlineData("b", "primary replica", "primary primary", "primary down", "primary primary")]
     [InlineData("a", "primary replica", "primary primary", "primary maint", "primary primary")]
@@ -211,6 +215,8 @@ public sealed class PrimaryChoiceTests
         var (state, code) = found switch
         {
             "down" => (HealthState.Down, ProbeCode.L4CON),
+            "full" => (HealthState.Down, ProbeCode.L7STS),
+            "rising" => (HealthState.GoingUp, ProbeCode.L7OK),
             "failing" => (HealthState.GoingDown, ProbeCode.L7TOUT),
             "slow" => (HealthState.Starting, ProbeCode.L7TOUT),
             "interrupted" => (HealthState.Standby, ProbeCode.L7RSP),
@@ -221,6 +227,7 @@ public sealed class PrimaryChoiceTests
         var last = new ProbeResult(code, "", default)
         {
             Primary = code == ProbeCode.L7OK && found != "galera" ? claim with { HasRestarted = found == "restarted" } : null,
+            Refusal = found == "full" ? new LoginRefusal(RefusalKind.Full, "too many clients", HidesRole: true) : null,
             ReplicationSource = found is "streaming" or "following" ? "" : null,
             Manager = Enum.TryParse<ManagerOpinion>(found, ignoreCase: true, out var opinion) ? opinion : ManagerOpinion.None,
         };
