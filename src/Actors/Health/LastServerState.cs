@@ -1,4 +1,5 @@
 using HaActors.Actors.Model;
+using HaActors.Net.Model.Checks;
 
 namespace HaActors.Actors.Health;
 
@@ -12,4 +13,8 @@ namespace HaActors.Actors.Health;
 /// <param name="SlowStartSince">
 /// When its slow start began, from <see cref="TimeProvider.GetTimestamp"/>. Null if it has its full weight.
 /// </param>
-internal sealed record LastServerState(bool IsUp, bool Serves, ServerHistory History, long? SlowStartSince);
+internal sealed record LastServerState(bool IsUp, bool Serves, ServerHistory History, long? SlowStartSince)
+{
+    /// <summary>The database role that its check required, if any.</summary>
+    public DatabaseRole? Role { get; init; }
+}

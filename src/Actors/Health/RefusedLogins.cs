@@ -19,7 +19,9 @@ internal sealed class RefusedLogins
         _usable ??= [.. results.Select(result => result.Server).Where(wasUsable)];
         var isRefusedEverywhere = !results.Any(Passes);
         _excused = [.. results.Where(result => IsRising(result) || (isRefusedEverywhere && MayServe(result))).Select(each => each.Server)];
-        _usable = [.. results.Where(result => Apply(result).State.IsUsable()).Select(result => result.Server)];
+        // After a reload that has added a role, the first results are still those of a check without one.
+        var judged = results.Where(result => result.Last.Refusal?.HidesRole != false);
+        _usable = [.. judged.Where(result => Apply(result).State.IsUsable()).Select(result => result.Server)];
     }
 
     /// <summary>Returns a server's check result as it counts for the backend.</summary>

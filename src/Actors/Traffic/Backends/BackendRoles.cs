@@ -112,7 +112,7 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
         {
             // The primary counts as a server that admits the check, so a replica that refuses it is no last resort.
             var known = inService.Where(server => results.ContainsKey(server.Name));
-            _replicaLogins.Update([.. known.Select(server => Select(results[server.Name]))], WasUp);
+            _replicaLogins.Update([.. known.Select(server => Select(results[server.Name]))], WasUpInRole);
             return;
         }
 
@@ -130,10 +130,12 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
         if (before.Latest is { } previous && previous != Primary.Latest && _shared.ReplacesForLock(previous))
             publish(new EventMessages.LockedWriterReplaced(name, previous));
 
-        bool WasUp(string server) => services.HealthStates.LastStates.Get(name, server)?.IsUp == true;
+        // A reload may have changed the required role. The primary of role = prefer-replica was up, but not as a replica.
+        bool WasUpInRole(string server) => server != Primary.Server
+            && services.HealthStates.LastStates.Get(name, server) is { IsUp: true, Role: { } role }
+            && backend.Servers.Any(each => each.Name == server && RoleOf(backend, each) == role);
 
-        // A reload may have changed the role, and a replica must get no writes.
-        bool WasUsable(string server) => MayHavePrimary(backend) ? server == Primary.Server : WasUp(server);
+        bool WasUsable(string server) => MayHavePrimary(backend) ? server == Primary.Server : WasUpInRole(server);
 
         bool IsExcluded(ServerSettings server) => admin.StateOf(server) == AdminState.Maint || admin.AgentDownReason(server) is not null;
 

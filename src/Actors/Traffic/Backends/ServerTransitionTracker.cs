@@ -60,7 +60,10 @@ internal sealed class ServerTransitionTracker(BackendSettings backend, HealthSta
                     isUp,
                     serves,
                     ServerHistory.CreateNext(before?.History, serves, time),
-                    GetSlowStartTimestamp(before, serves, server.Health.SlowStart)));
+                    GetSlowStartTimestamp(before, serves, server.Health.SlowStart))
+                {
+                    Role = BackendRoles.RoleOf(backend, server),
+                });
         }
 
         return changes;

@@ -60,15 +60,21 @@ public sealed class CheckOutcomeTests : VirtualTimeTest
     }
 
     [Theory]
-    [InlineData(DatabaseRole.Primary, "s1")]
-    [InlineData(DatabaseRole.Replica, "")]
-    public void Full_primary_stays_in_service_across_a_reload(DatabaseRole roleBefore, string pool)
+    [InlineData("primary", "up replica", "primary", "s1")]
+    [InlineData("replica", "up replica", "replica", "s1")]
+    [InlineData("writable", "up replica", "writable", "s1")]
+    [InlineData("replica", "up replica", "primary", "")]
+    [InlineData("replica", "up replica", "writable", "")]
+    [InlineData("primary", "up replica", "replica", "")]
+    [InlineData("writable", "up replica", "replica", "")]
+    [InlineData("none", "up up", "primary", "")]
+    [InlineData("none", "up up", "replica", "")]
+    public void Full_server_stays_in_service_across_a_reload_that_keeps_its_role(string before, string step, string after, string pool)
     {
-        var before = Run(Database with { Role = new(roleBefore, default) }, "up replica", "full full");
-        before.Tell(PoisonPill.Instance);
+        Run(WithRole(before), step, "full full").Tell(PoisonPill.Instance);
         Advance(Tick);
 
-        Run(Database, "full full");
+        Run(WithRole(after), "full full");
 
         Assert.Equal(pool, Pool);
     }
@@ -103,6 +109,9 @@ public sealed class CheckOutcomeTests : VirtualTimeTest
         Assert.Equal("s2", Assert.Single(DataPlane.Pools["app"].Unresponsive));
     }
 
+    private static PostgresqlProbeSettings WithRole(string role) =>
+        Database with { Role = role == "none" ? null : new(Enum.Parse<DatabaseRole>(role, ignoreCase: true), default) };
+
     private IActorRef Run(ProbeSettings probe, params string[] steps)
     {
         var settings = Samples.Backend with { Check = Samples.Check with { Probe = probe } };
@@ -122,7 +131,7 @@ public sealed class CheckOutcomeTests : VirtualTimeTest
             var refusal = found == "full" ? RefusalKind.Full : RefusalKind.Account;
             var last = new ProbeResult(code, "", default)
             {
-                Primary = code == ProbeCode.L7OK && probe.Role is not null ? new PrimaryClaim(1, default) : null,
+                Primary = code == ProbeCode.L7OK && probe.Role?.NeedsWrites == true ? new PrimaryClaim(1, default) : null,
                 Manager = Enum.TryParse<ManagerOpinion>(found, ignoreCase: true, out var opinion) ? opinion : ManagerOpinion.None,
                 Refusal = code == ProbeCode.L7STS ? new LoginRefusal(refusal, "bad password", HidesRole: probe.Role is not null) : null,
                 Late = found == "awaited" ? LateResponse.Awaited : LateResponse.None,
