@@ -19,6 +19,7 @@ internal enum BlockerCause
     RelativePath,
     ComputedSni,
     BoundInterface,
+    CommonLogFormat,
 
     /// <summary>The line reads a variable that a script or filter on another line may set.</summary>
     VariableOfScript,

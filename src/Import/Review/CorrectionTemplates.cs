@@ -92,6 +92,8 @@ internal static class CorrectionTemplates
             new("Settings for one server have no equivalent. Give all the same ones in a copy of the file, and import that."),
         _ when cause == BlockerCause.ComputedSni => new(
             "If the request's host is the right name, set mode http and write sni req.hdr(host) in a copy of the file, and import that."),
+        _ when cause == BlockerCause.CommonLogFormat => new("Delete this line in a copy of the file, and import that. For HTTP, set "
+            + "log-format = combined in the result. TCP connections are logged as with option tcplog."),
         _ when cause == BlockerCause.NeedsModeHttp => new(
             "If the port carries only HTTP, set this in the section and its backends in a copy of the file, and import that:", "mode http"),
         _ => null,

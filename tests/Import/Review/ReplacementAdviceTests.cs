@@ -68,12 +68,15 @@ public sealed class ReplacementAdviceTests
     public void Log_format_that_haproxy_predefines_needs_no_environment(string variable) =>
         Assert.Empty(Review($"{Web}bind *:80\nlog-format \"${{{variable}}} %ID\""));
 
-    [Fact]
-    public void Predefined_common_log_format_is_refused_with_its_replacement()
+    [Theory]
+    [InlineData("HAPROXY_HTTP_CLF_LOG_FMT", "For HTTP, set log-format = combined")]
+    [InlineData("HAPROXY_TCP_CLF_LOG_FMT", "TCP connections are logged as with option tcplog")]
+    public void Predefined_common_log_format_is_refused_with_its_replacement(string variable, string replacement)
     {
-        var advice = Assert.Single(Review($"{Web}bind *:80\nlog-format \"${{HAPROXY_HTTP_CLF_LOG_FMT}} %ID\""));
+        var advice = Assert.Single(Review($"{Web}bind *:80\nlog-format \"${{{variable}}} %ID\""));
 
-        Assert.Contains("log-format = combined", advice);
+        Assert.Contains(replacement, advice);
+        Assert.DoesNotContain("no equivalent", advice);
         Assert.DoesNotContain("/etc/default", advice);
     }
 

@@ -51,6 +51,8 @@ internal static class HaproxyParser
                 warnings.AddBlocker(statement, statement.Keyword, isKept || isDirective ? error : $"not imported: {error}");
             if (!words.UnsetVariables.All(PredefinedFormats.IsUnsupported))
                 warnings.SetCause(statement, BlockerCause.UnsetVariable);
+            else if (words.UnsetVariables.Count > 0)
+                warnings.SetCause(statement, BlockerCause.CommonLogFormat);
             if (blocks.TryProcessDirective(statement.Keyword, string.Join(' ', statement.Arguments)) || !blocks.IsActive)
                 continue;
             if (error is not null && !isKept)
@@ -86,7 +88,7 @@ internal static class HaproxyParser
     private static string? DescribeUnset(IReadOnlyCollection<string> variables)
     {
         if (variables.FirstOrDefault(PredefinedFormats.IsUnsupported) is { } format)
-            return $"{format} is not supported. Delete the line, and set log-format = combined in the result.";
+            return $"{format} is not supported.";
         return variables.Count == 0
             ? null
             : $"{string.Join(", ", variables.Distinct())} is not set. Run the import with HAProxy's environment.";
