@@ -14,6 +14,7 @@ namespace HaActors.Config;
 internal sealed class ConfigReadContext
 {
     private readonly List<ConfigError> _errors = [];
+    private readonly List<ConfigError> _undecided = [];
     private readonly List<Section> _sections = [];
     private readonly List<WrittenValue> _fileFingerprints = [];
     private readonly HashSet<(string Key, string File)> _files = [];
@@ -76,6 +77,9 @@ internal sealed class ConfigReadContext
     public IEnumerable<(string Key, string File)> Files => _files;
 
     public ImmutableArray<ConfigError> Errors => [.. _errors.Distinct()];
+
+    /// <summary>The errors of <see cref="FailUndecided(string, string?, string, string)"/>. They are not in <see cref="Errors"/>.</summary>
+    public ImmutableArray<ConfigError> Undecided => [.. _undecided.Distinct()];
 
     /// <summary>Paths of all keys that were read.</summary>
     public IEnumerable<string> Keys => Lookups.Select(lookup => lookup.Path).Distinct();
@@ -182,4 +186,16 @@ internal sealed class ConfigReadContext
 
     public void Fail(ConfigValue value, string rule) =>
         Fail(value.Path, (value as ConfigScalar)?.Text, rule, value.Source);
+
+    /// <summary>
+    /// Reports a setting that the last release accepted, and that now needs the operator's decision. Such an error stops changes, but not
+    /// a node that has run with the setting. The caller must therefore continue with the meaning that the setting had.
+    /// </summary>
+    /// <param name="rule">Includes the line to write.</param>
+    public void FailUndecided(string path, string? value, string rule, string source) =>
+        _undecided.Add(new ConfigError(path, value is null ? null : Secrets.Redact(path, value), rule, source));
+
+    /// <inheritdoc cref="FailUndecided(string, string?, string, string)"/>
+    public void FailUndecided(ConfigValue value, string rule) =>
+        FailUndecided(value.Path, (value as ConfigScalar)?.Text, rule, value.Source);
 }

@@ -50,6 +50,29 @@ public sealed record ConfigResult(
     /// <inheritdoc cref="ConfigReadContext.OmittedPages"/>
     internal ImmutableArray<string> OmittedPages { get; init; } = [];
 
+    /// <summary>
+    /// The settings that need the operator's decision, and that have kept the meaning which the last release gave them. Empty unless the
+    /// reader has <see cref="HaConfigReader.KeepsUndecided"/>.
+    /// </summary>
+    internal ImmutableArray<ConfigError> Undecided { get; init; } = [];
+
+    /// <summary>Turns the <see cref="Undecided"/> settings into errors.</summary>
+    /// <param name="isKept">Selects those that stay as they are. Null for none.</param>
+    internal ConfigResult RefuseUndecided(Func<ConfigError, bool>? isKept = null)
+    {
+        var refused = Undecided.Where(setting => isKept?.Invoke(setting) != true).ToList();
+        return refused.Count == 0
+            ? this
+            : this with { Settings = null, Errors = [.. Errors, .. refused], Undecided = Undecided.RemoveRange(refused) };
+    }
+
+    /// <summary>True if one of the <see cref="Undecided"/> settings has the same key.</summary>
+    internal bool HasUndecided(ConfigError setting) => Undecided.Any(each => each.Path == setting.Path);
+
+    /// <summary>True if the setting is a part of the cluster's revision, which the node that made it has accepted.</summary>
+    internal bool IsFromRevision(ConfigError setting) =>
+        Overlay is not null && !LocalKeys.Of(Own!.Root).ForPathsIn(Overlay.Written)(setting.Path);
+
     /// <summary>The result for a file that enables <c>config apply</c>, if the cluster's revision is unavailable.</summary>
     internal static ConfigResult WithoutRevision(ConfigDocument own, string reason) =>
         new(null, [ApplyReader.CreateError(own.Root, reason)], [], []) { Own = own };
@@ -72,7 +95,16 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             _draft = _draft,
             RunningNode = RunningNode,
             OmitsUnusablePages = OmitsUnusablePages,
+            KeepsUndecided = KeepsUndecided,
         };
+
+    /// <summary>Returns a reader with <see cref="KeepsUndecided"/>.</summary>
+    internal HaConfigReader WithUndecided()
+    {
+        var copy = (HaConfigReader)MemberwiseClone();
+        copy.KeepsUndecided = true;
+        return copy;
+    }
 
     internal HaConfigReader WithDraft(ConfigDraft draft)
     {
@@ -89,6 +121,9 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 
     /// <inheritdoc cref="ConfigReadContext.OmitsUnusablePages"/>
     internal bool OmitsUnusablePages { get; init; }
+
+    /// <summary>True if settings that need a decision are listed in <see cref="ConfigResult.Undecided"/>, instead of the errors.</summary>
+    internal bool KeepsUndecided { get; private set; }
 
     private Func<ConfigDocument, Enrollment?>? FindEnrollment { get; set; }
 
@@ -276,7 +311,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
                 Seeds = [.. settings.Cluster.Seeds.Where(seed => IPAddress.TryParse(seed.Host, out _)).Select(seed => $"{seed}")],
             },
         };
-        return new ConfigResult(reading.Errors.IsEmpty ? settings : null, reading.Errors, reading.Keys, written)
+        var result = new ConfigResult(reading.Errors.IsEmpty ? settings : null, reading.Errors, reading.Keys, written)
         {
             Own = own,
             Expanded = new(() => ServiceEntries.AddRuleText(new SiteRuleText(sites).AddRules(root), tcpServices)),
@@ -287,6 +322,8 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             SkippedFiles = [.. reading.SkippedFiles],
             Warnings = [.. reading.Warnings],
             VariableWarnings = variableWarnings,
+            Undecided = reading.Undecided,
         };
+        return KeepsUndecided ? result : result.RefuseUndecided();
     }
 }

@@ -37,7 +37,7 @@ internal static class CheckCommand
         using var variables = piped is null ? ServiceEnvironment.Borrow(file, errors) : ServiceEnvironment.Borrow(piped, errors);
         using var loader = NodeLoader.CreateReadOnly(SourceOf(file, piped), stateFolder);
         loader.AcceptsOtherFile = true;
-        var result = loader.Load(new HaConfigReader(interfaces, Environment.MachineName));
+        var result = loader.Load(new HaConfigReader(interfaces, Environment.MachineName)).RefuseUndecided();
         if (result.Own is { } own && ApplyReader.ReadClusterName(own.Root) is { } name && loader.StoreOf(name)?.IsPermitted() == false)
         {
             errors.WriteLine($"note: this account may not read the revisions in {stateFolder}, so only {file} was checked; run it as root");

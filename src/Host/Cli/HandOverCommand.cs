@@ -35,7 +35,7 @@ internal static class HandOverCommand
         var interfaces = Interfaces.ReadLocal();
         using var variables = ServiceEnvironment.Borrow(file, errors);
         using var loader = NodeLoader.CreateReadOnly(file, CommonOptions.State);
-        var result = loader.Load(new HaConfigReader(interfaces, Environment.MachineName));
+        var result = loader.Load(new HaConfigReader(interfaces, Environment.MachineName)).RefuseUndecided();
         foreach (var error in result.Errors)
             errors.WriteLine(error);
         if (result.Settings is not { } settings)

@@ -56,6 +56,7 @@ internal static partial class NodeCommand
             return ExitStatus.Retired;
         }
 
+        result = UndecidedSettings.RefuseNew(result, state);
         if (result.Settings is not { } settings)
         {
             StartupCatchUp.ReportFailureAsync(result, machine, $"{result.Errors[0]}", logs).GetAwaiter().GetResult();

@@ -113,6 +113,10 @@ internal static partial class NodeProcess
             checks = new CheckScheduler();
             state.Attach(names.Templates);
             state.Attach(reloader.Members);
+            var undecided = new UndecidedSettings(state.OpenUndecided(), problems, logger);
+            undecided.Update(reloader.Loaded);
+            reloader.Reloaded += _ => undecided.Update(reloader.Loaded);
+            reloader.FoundNoChange += () => undecided.Update(reloader.Loaded);
             var banFile = state.OpenBans();
             var probes = new ProbeFactory(names, certificates: proxy.Certificates) { ExpandQuery = TextFormat.ExpandQuery };
             var services = new NodeServices(

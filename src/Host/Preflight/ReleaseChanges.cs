@@ -11,7 +11,7 @@ internal abstract class ReleaseChanges(string previous, ConfigResult read)
     public const string Oldest = "0.10";
 
     /// <summary>The values of <c>check --since</c>, including those that earlier releases accepted.</summary>
-    public static readonly string[] Releases = ["0.3", "0.4", "0.5", "0.6", "0.7", "0.8", "0.9", Oldest, "0.11"];
+    public static readonly string[] Releases = ["0.3", "0.4", "0.5", "0.6", "0.7", "0.8", "0.9", Oldest, "0.11", "0.12"];
 
     private const int MaxSubjects = 3;
 
@@ -25,7 +25,7 @@ internal abstract class ReleaseChanges(string previous, ConfigResult read)
 
     /// <summary>Returns one line for each later change that applies, with the first sites, backends or VIPs that it affects.</summary>
     public static IEnumerable<string> DescribeSince(string since, ConfigResult read) =>
-        from release in new ReleaseChanges[] { new ChangesSince010(read), new ChangesSince011(read) }
+        from release in new ReleaseChanges[] { new ChangesSince010(read), new ChangesSince011(read), new ChangesSince012(read) }
         where Version.Parse(release.Previous) >= Version.Parse(since)
         from change in release.ListChanges()
         let subjects = change.Subjects.Distinct().ToList()

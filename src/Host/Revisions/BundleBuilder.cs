@@ -14,6 +14,7 @@ namespace HaActors.Host.Revisions;
 internal static class BundleBuilder
 {
     /// <param name="running">Supplies the local keys (those that may differ between nodes) and the internal root.</param>
+    /// <param name="reader">With <see cref="HaConfigReader.KeepsUndecided"/>, the node's undecided settings may stay.</param>
     /// <exception cref="RevisionException">The configuration is invalid, or it changes a local key.</exception>
     public static ConfigBundle Build(ConfigText text, ConfigResult running, HaConfigReader reader, KeptFiles kept)
     {
@@ -23,7 +24,7 @@ internal static class BundleBuilder
         RevisionException.ThrowIfAny(errors);
 
         var overlay = new ConfigOverlay("", root!, (ConfigObject)kept.Relocate(root!)) { InternalRoot = running.InternalCa?.Copy };
-        var read = reader.ReadDocument(own, overlay, revision: 1);
+        var read = reader.ReadDocument(own, overlay, revision: 1).RefuseUndecided(running.HasUndecided);
         var written = WrittenValue.FromTree(root!);
         var isLocal = LocalKeys.Of(own.Root).ForPathsIn(root!);
         RevisionException.ThrowIfAny(

@@ -44,12 +44,14 @@ internal sealed class NodeLoader(ConfigSource own, Func<string, RevisionStore?> 
             return _stores.TryGetValue(cluster, out var store) ? store : _stores[cluster] = openStore(cluster);
     }
 
+    /// <summary>Keeps the <see cref="ConfigResult.Undecided"/> settings. A caller that changes or starts a node must refuse them.</summary>
     /// <param name="number">The sequence number of this configuration since the process started.</param>
     public ConfigResult Load(HaConfigReader reader, int number = 1)
     {
         var members = StoredState.ReadMembers(MemberFolder);
         var name = members?.Self?.Node ?? members?.Name;
-        return own.Read(reader.WithOverlays(FindOverlay).WithEnrollment(file => FindEnrollment(file, members?.Self), name), number);
+        reader = reader.WithUndecided().WithOverlays(FindOverlay).WithEnrollment(file => FindEnrollment(file, members?.Self), name);
+        return own.Read(reader, number);
     }
 
     /// <summary>Returns a warning if the node has a revision, but runs its own file although that file does not ask for it.</summary>

@@ -22,10 +22,13 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
     private const string IntentFile = "intent.json", BanFile = "bans", DiscoveryFile = "discovery.json", TemplateFile = "templates";
     private const string MemberFile = Enrollment.FileName, PrimaryFile = "primaries.json", AlertFile = "alerts.json";
     private const string RootFile = "root-fingerprint", VipFile = "vips.json", IncidentFile = "incidents.json";
-    private const string MailFile = "mailboxes.json";
+    private const string MailFile = "mailboxes.json", UndecidedFile = "undecided";
 
     public static readonly string[] FileNames =
-        [IntentFile, BanFile, DiscoveryFile, TemplateFile, MemberFile, PrimaryFile, AlertFile, RootFile, VipFile, IncidentFile, MailFile];
+    [
+        IntentFile, BanFile, DiscoveryFile, TemplateFile, MemberFile, PrimaryFile, AlertFile, RootFile, VipFile, IncidentFile, MailFile,
+        UndecidedFile,
+    ];
 
     // Combines the frequent changes of discovery and name resolution into one write.
     private static readonly TimeSpan SaveDelay = TimeSpan.FromSeconds(1);
@@ -49,6 +52,7 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
         TryDecode(Path.Combine(folder, MailFile), new MailboxFormat()),
         TryDecode(Path.Combine(folder, VipFile), new ServedVipFormat()),
         TryDecode(Path.Combine(folder, RootFile), new RootFingerprintFormat()),
+        TryDecode(Path.Combine(folder, UndecidedFile), new UndecidedFormat()),
     }.OfType<string>();
 
     /// <summary>Reads the members before the node has a status. <see cref="Attach(MemberRoster)"/> reports an unreadable file.</summary>
@@ -58,6 +62,20 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
         return folder is not null && Path.Combine(folder, MemberFile) is var path && File.Exists(path) && TryDecode(path, format) is null
             ? format.Decode(File.ReadAllBytes(path))
             : null;
+    }
+
+    /// <summary>
+    /// Returns the keys of the undecided settings with which the node has run. Null if a node has run here that kept no such record.
+    /// </summary>
+    public static IReadOnlyCollection<string>? ReadUndecided(string? folder)
+    {
+        if (folder is null)
+            return [];
+        var path = Path.Combine(folder, UndecidedFile);
+        if (!File.Exists(path))
+            return File.Exists(Path.Combine(folder, IncidentFile)) ? null : [];
+        var format = new UndecidedFormat();
+        return TryDecode(path, format) is null ? format.Decode(File.ReadAllBytes(path)) : [];
     }
 
     /// <summary>Replaces the record from outside the running node. Null deletes it.</summary>
@@ -87,6 +105,8 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
     public StateFile<IReadOnlyCollection<Ban>>? OpenBans() => Open(BanFile, new BanFormat());
 
     public StateFile<string>? OpenRootFingerprint() => Open(RootFile, new RootFingerprintFormat());
+
+    public StateFile<IReadOnlyCollection<string>>? OpenUndecided() => Open(UndecidedFile, new UndecidedFormat());
 
     public MailboxState OpenMailboxes()
     {

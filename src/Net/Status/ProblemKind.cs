@@ -127,6 +127,9 @@ public enum ProblemKind
     // Configuration
     Reload,
     ErrorPage,
+
+    /// <summary>The node runs with a setting that it would refuse in a change. Subject: the setting's key.</summary>
+    Undecided,
     BackendOutdated,
     ConfigDiffers,
     IgnoredEdit,

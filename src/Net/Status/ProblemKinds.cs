@@ -148,6 +148,7 @@ public static class ProblemKinds
         // Configuration
         new(ProblemKind.Reload, "check") { Timing = AlertTiming.Slow },
         new(ProblemKind.ErrorPage, "check") { Timing = AlertTiming.Slow },
+        new(ProblemKind.Undecided, "check") { Timing = AlertTiming.Slow },
         new(ProblemKind.BackendOutdated, "check"),
         new(ProblemKind.ConfigDiffers) { Timing = AlertTiming.Slow },
         new(ProblemKind.IgnoredEdit) { Timing = AlertTiming.Slow },

@@ -132,7 +132,7 @@ internal sealed partial class Reloader
         try
         {
             var before = _current;
-            var result = await ReloadCoreAsync(source ?? Source);
+            var result = await ReloadCoreAsync(source);
             if (result.Ok || !ReferenceEquals(_current, before))
                 Problems?.Clear(ProblemKind.Reload, "");
             else if (source is null && !result.IsTransient)
@@ -181,9 +181,14 @@ internal sealed partial class Reloader
     public HaConfigReader CreateReader() => new(_interfaces(), Environment.MachineName) { RunningNode = _current.Services.Node };
 
     /// <summary>Reads a configuration and finds the reasons why a reload would reject it. Changes nothing.</summary>
-    public (ConfigResult Read, IReadOnlyList<string> Errors) Validate(ConfigSource source)
+    /// <param name="source">
+    /// Null for an operator's reload, which refuses all undecided settings. An edit or a rollout keeps those that the node or the revision
+    /// has already.
+    /// </param>
+    public (ConfigResult Read, IReadOnlyList<string> Errors) Validate(ConfigSource? source)
     {
-        var read = Members.ApplyTo(source.Read(CreateReader(), _current.Services.Revision + 1));
+        var whole = Members.ApplyTo((source ?? Source).Read(CreateReader().WithUndecided(), _current.Services.Revision + 1));
+        var read = whole.RefuseUndecided(setting => source is not null && (_loaded.HasUndecided(setting) || whole.IsFromRevision(setting)));
         if (_current.Cluster.IsStandalone && read.Settings?.Cluster.Seeds.IsEmpty == false)
             read = read with { Warnings = [.. read.Warnings, "ha.cluster.seeds: this node runs alone until it starts again"] };
         var errors = read.Settings is { } next
@@ -207,7 +212,7 @@ internal sealed partial class Reloader
     private ConfigChanges ChangesTo(ConfigResult read) =>
         ConfigChanges.Between(_loaded.Written, read.Written).WithReorderedBlocks(_current.Services, read.Settings!.Services);
 
-    private async Task<CommandResult> ReloadCoreAsync(ConfigSource source)
+    private async Task<CommandResult> ReloadCoreAsync(ConfigSource? source)
     {
         var (read, errors) = Validate(source);
         if (errors.Count > 0 || read.Settings is not { } next)
@@ -220,7 +225,7 @@ internal sealed partial class Reloader
             _loaded = read;
             FoundNoChange?.Invoke();
             return new CommandResult(true,
-                $"{source.Name} matches the active configuration (generation {_current.Services.Revision}); nothing was changed"
+                $"{(source ?? Source).Name} matches the active configuration (generation {_current.Services.Revision}); nothing was changed"
                 + FormatNotes(read.VariableWarnings))
             {
                 Changed = false,

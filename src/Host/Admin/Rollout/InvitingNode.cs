@@ -44,7 +44,8 @@ internal sealed class InvitingNode(
         }
         else
         {
-            bundle = RevisionJson.Encode(BundleBuilder.Build(Export(), reloader.Loaded, reloader.CreateReader(), KeptFiles.None));
+            var reader = reloader.CreateReader().WithUndecided();
+            bundle = RevisionJson.Encode(BundleBuilder.Build(Export(), reloader.Loaded, reader, KeptFiles.None));
             history = history with { Revisions = [Revision.OwnFiles with { Number = 1, Bundle = ConfigBundle.IdOf(bundle) }] };
         }
 

@@ -205,7 +205,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
 
     private async Task<RolloutResponse> PreviewReloadAsync()
     {
-        var next = Validate(reloader.Source);
+        var next = Validate(source: null);
         if (next is { Overlay.Id: var id, Own: { } own })
         {
             var changes = await Originals.FindChangesAsync(next);
@@ -328,7 +328,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         return Interlocked.Exchange(ref _trial, null);
     }
 
-    private ConfigResult Validate(ConfigSource source)
+    private ConfigResult Validate(ConfigSource? source)
     {
         var (read, errors) = reloader.Validate(source);
         RevisionException.ThrowIfAny(errors);

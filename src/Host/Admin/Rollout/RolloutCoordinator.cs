@@ -159,7 +159,9 @@ internal sealed class RolloutCoordinator(
         var current = ReadHead()?.ListFiles() ?? [];
         if (isEdit)
             changes = LeaveOutChangedFiles(changes, current, options);
-        var built = await agent.WithoutPruningAsync(() => origin is null ? BuildBundle(text) : BuildExportedBundle(text, changes, current));
+        var reader = isEdit ? reloader.CreateReader().WithUndecided() : reloader.CreateReader();
+        var built = await agent.WithoutPruningAsync(
+            () => origin is null ? BuildBundle(text, reader) : BuildExportedBundle(text, reader, changes, current));
         var root = ConfigTree.Parse(text, [])!;
         if (isEdit && CopiedIncludes.DescribeCopying(text) is { } copying)
         {
@@ -262,14 +264,15 @@ internal sealed class RolloutCoordinator(
     private string? DescribeUndone(IEnumerable<OriginalFile> files) =>
         FileChanges.DescribeUndone(files, ReadHead()?.ListFiles() ?? [], Store.Versions);
 
-    private ConfigBundle BuildBundle(ConfigText text, KeptFiles? kept = null) =>
-        BundleBuilder.Build(text, reloader.Loaded, reloader.CreateReader(), kept ?? KeptFiles.None);
+    private ConfigBundle BuildBundle(ConfigText text, HaConfigReader reader, KeptFiles? kept = null) =>
+        BundleBuilder.Build(text, reloader.Loaded, reader, kept ?? KeptFiles.None);
 
     /// <summary>Validates the text with this node's changed files, and returns it with the cluster's versions.</summary>
-    private ConfigBundle BuildExportedBundle(ConfigText text, FileChanges changes, Dictionary<string, byte[]> current)
+    private ConfigBundle BuildExportedBundle(
+        ConfigText text, HaConfigReader reader, FileChanges changes, Dictionary<string, byte[]> current)
     {
         var whole = changes.Whole.Where(file => file.State != OriginalState.InSync);
-        var bundle = BuildBundle(text, KeptFiles.Of(Store, changes.Publishable.Concat(whole)));
+        var bundle = BuildBundle(text, reader, KeptFiles.Of(Store, changes.Publishable.Concat(whole)));
 
         // A new key may name a file that the cluster has already.
         var reread = bundle.FileSets.Values.SelectMany(set => set)
