@@ -11,9 +11,8 @@ build_options=(-c Release -v minimal -tl:off -p:RunAnalyzers=false -p:HaReportSt
 # Runtime settings for compilers and test hosts, which run for minutes at most and would spend much of that in the JIT or spinning. The
 # numbers are hexadecimal.
 short_run=(DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=1000 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_EnableWriteXorExecute=0)
-# A rolling upgrade must work from these commits.
-previous_release=816c7775
-oldest_release=95ec91fd
+# A rolling upgrade must work from this commit.
+previous_release=841efe60
 
 usage() {
     cat <<'TEXT'

@@ -30,7 +30,7 @@ if [ -d /run/systemd/system ]; then
     running=$(readlink "/proc/$node/exe" | sed -n 's#.*/usr/lib[a-z]*/haactors/\([0-9][^/]*\)/haactors$#\1#p')
     if [ -n "$running" ] && [ "$running" != "$version" ]; then
         case $(($(echo "$version" | cut -d. -f2) - $(echo "$running" | cut -d. -f2))) in
-        -2 | -1 | 0 | 1 | 2) echo "haactors: the node still runs version $running; haactors upgrade starts this one" ;;
+        -1 | 0 | 1) echo "haactors: the node still runs version $running; haactors upgrade starts this one" ;;
         *)
             echo "haactors: the node still runs version $running, so this skips a release. On a single machine, run systemctl restart haactors."
             echo "haactors: upgrade a cluster one release at a time; see /usr/share/doc/haactors/docs/operations/upgrade.md"

@@ -50,10 +50,6 @@ prepare_release() {
         build_earlier "$previous_release"
         export HA_PREVIOUS_RELEASE=$earlier
     fi
-    if { is_wanted ReleaseRoundTrip || is_wanted Install; } && git cat-file -e "$oldest_release^{commit}" 2>/dev/null; then
-        build_earlier "$oldest_release"
-        export HA_OLDEST_RELEASE=$earlier
-    fi
     ! is_wanted Tool || . "$root/tests/Lab/Tools/install.sh"
     ! is_wanted Http3 || . "$root/tests/Lab/Http3/install.sh"
     ! is_wanted KernelMatrix || . "$root/tests/Lab/Platforms/install.sh"

@@ -3,8 +3,6 @@
 %global debug_package %{nil}
 %global _build_id_links none
 %global _buildhost localhost
-# The folder of the programs up to release 0.7. A node may still run from there.
-%global former /usr/lib/haactors
 
 Name: haactors
 Version: %{number}
@@ -30,25 +28,15 @@ cp -a "%{tree}/." "%{buildroot}"
 # This runs at the end of the transaction, because rpm removes the previous version's files only after it has installed the new ones.
 set -e
 @ACTIVATE@
-[ ! -d %{former} ] || remove_unused %{former}
 
 %preun
 # The argument is the number of versions that remain.
 [ "$1" -eq 0 ] || exit 0
 systemctl --no-reload disable haactors >/dev/null 2>&1 || true
 @DEACTIVATE@
-rm -rf %{former}
 
 %postun
 if [ -d /run/systemd/system ]; then systemctl --system daemon-reload >/dev/null || true; fi
-# The rest is for a downgrade to release 0.7, whose scripts do not know this folder.
-[ -d %{former}/files ] || exit 0
-@REMOVE_UNUSED@
-remove_unused @PROGRAMS@
-if [ -d @PROGRAMS@ ]; then
-    echo "haactors: the node still runs from @PROGRAMS@; haactors upgrade starts the installed version"
-    echo "haactors: afterwards, delete that folder once haactors status lists no old worker"
-fi
 
 %files
 %defattr(-,root,root,755)

@@ -35,30 +35,27 @@ public sealed record RunCommand(string Palette, string Command, IReadOnlyList<st
     /// <summary>True if the client runs on a terminal, where it asks the question of a <see cref="Confirmation"/>.</summary>
     public bool IsInteractive { get; init; }
 
-    /// <summary>Asks for <see cref="Answer.Table"/>. A node before 0.4 ignores it.</summary>
+    /// <summary>Asks for <see cref="Answer.Table"/>.</summary>
     public bool WantsTable { get; init; }
 }
 
 /// <summary>
 /// Makes the node execute another program. It is not a command, so that no other interface offers it. The response is that of a
-/// <see cref="RunCommand"/>, and the program that runs afterwards sends its last part. A node before 0.3 closes the connection.
+/// <see cref="RunCommand"/>, and the program that runs afterwards sends its last part.
 /// </summary>
 /// <param name="Program">The absolute path of the program, followed by the arguments that precede its subcommand.</param>
 public record UpgradeNode(IReadOnlyList<string> Program) : WireMessage;
 
-/// <summary>Upgrades the other members first. A node before 0.4 closes the connection.</summary>
+/// <summary>Upgrades the other members first.</summary>
 /// <param name="Release">The version and commit of the program, which is all that the other members receive.</param>
 public record UpgradeCluster(IReadOnlyList<string> Program, string Release) : UpgradeNode(Program);
 
-/// <summary>
-/// Only tests the program on all members. It is a message of its own, because a node before 0.11 would ignore a new property and upgrade.
-/// Such a node closes the connection.
-/// </summary>
+/// <summary>Only tests the program on all members.</summary>
 public sealed record PreviewUpgrade(IReadOnlyList<string> Program, string Release) : UpgradeCluster(Program, Release);
 
 /// <summary>
 /// Limits the life of the old workers that map a replaced library. The response is <see cref="LibraryState"/>, or a failed
-/// <see cref="Answer"/>. A node before 0.10 closes the connection.
+/// <see cref="Answer"/>.
 /// </summary>
 /// <param name="Processes">The IDs of the processes that map one. The node lacks the capability to inspect its workers.</param>
 public sealed record ReviewLibraries(IReadOnlyList<int> Processes) : WireMessage;
@@ -80,7 +77,7 @@ public sealed record Answer(string Text, bool Final, AnswerKind Kind) : WireMess
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Confirmation? Confirmation { get; init; }
 
-    /// <summary>True if the command found nothing to change. Otherwise null, as always from release 0.5.</summary>
+    /// <summary>True if the command found nothing to change. Otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? IsUnchanged { get; init; }
 

@@ -27,7 +27,7 @@ internal static class Snapshots
             [.. plan.Rankings.Where(pair => pair.Value.Nodes[0] == name).Select(pair => new ClusterMessages.OwnedVip(pair.Key, 0, ""))])
         {
             Leader = $"{view.Leader}",
-            Release = "0.7.0",
+            Release = "0.12.0",
         });
         return reports.Aggregate(ClusterSnapshot.Empty(addresses["h1"]).With(view).With(plan), (snapshot, report) => snapshot.With(report));
     }
@@ -44,6 +44,16 @@ internal static class Snapshots
             change(report) with { Version = report.Version + 1_000_000 },
             snapshot.ReceivedAt.GetValueOrDefault(node) + TimeProvider.System.TimestampFrequency);
     }
+
+    /// <summary>Makes the plan order the moves away from the present owners.</summary>
+    public static ClusterSnapshot WithOrderedMoves(this ClusterSnapshot snapshot) => snapshot with
+    {
+        Plan = snapshot.Plan with
+        {
+            Rankings = snapshot.Plan.Rankings.SetItems(
+                snapshot.Plan.Rankings.Select(each => KeyValuePair.Create(each.Key, each.Value with { Ends = snapshot.TermOf(each.Key) }))),
+        },
+    };
 
     public static ClusterSnapshot Owning(this ClusterSnapshot snapshot, string node, params string[] vips) => snapshot.Reporting(
         node, report => report with { Owned = [.. vips.Select(vip => new ClusterMessages.OwnedVip(vip, 0, ""))] });

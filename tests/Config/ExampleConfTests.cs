@@ -27,19 +27,10 @@ public sealed class ExampleConfTests
         Assert.Empty(TestConfig.File(Path.Combine(Folder(), name)).Errors);
     }
 
-    [Theory]
-    [InlineData("0.3")]
-    [InlineData("0.4")]
-    [InlineData("0.5")]
-    [InlineData("0.6")]
-    [InlineData("0.7")]
-    [InlineData("0.8")]
-    [InlineData("0.9")]
-    [InlineData("0.10")]
-    [InlineData("0.11")]
-    public void Examples_of_an_earlier_release_still_load(string release) => Assert.All(
-        Directory.GetFiles(Path.Combine(Folder(), "../tests/Config/Releases", release)).Where(file => !file.EndsWith("/cluster.conf")),
-        file => Assert.Empty(TestConfig.File(file).Errors));
+    [Fact]
+    public void Examples_of_the_previous_release_still_start_a_node_that_has_run_with_them() => Assert.All(
+        Directory.GetFiles(Path.Combine(Folder(), "../tests/Config/Releases/0.12")).Where(file => !file.EndsWith("/cluster.conf")),
+        file => Assert.Empty(new HaConfigReader(TestConfig.Machine, "h1").WithUndecided().ReadFile(file, 1).Errors));
 
     [Fact]
     public void Two_node_example_also_loads_unchanged_on_the_second_machine()

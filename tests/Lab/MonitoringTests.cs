@@ -164,7 +164,7 @@ public sealed class MonitoringTests
         // The frontends open before the pages have access to the node.
         Poll.Until(() => Programs.RunIn(Host, ["sh", "-c", scrape]).Status == 0, WaitTimeout, "the metrics are served");
         Assert.Contains("\nhaproxy_server_uweight{", Programs.RunIn(Host, ["sh", "-c", scrape]).Output);
-        var check = $"{scrape} | grep -v haactors_counter_total | promtool check metrics 2>&1; echo exit $?";
+        var check = $"{scrape} | promtool check metrics 2>&1; echo exit $?";
         Assert.Equal("exit 0", Programs.RunIn(Host, ["sh", "-c", check]).Output.Trim());
     }
 

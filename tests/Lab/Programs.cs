@@ -11,14 +11,9 @@ internal static class Programs
         Environment.GetEnvironmentVariable("HA_PROGRAMS") ?? Path.Combine(Root(AppContext.BaseDirectory), "artifacts", "bin");
 
     /// <summary>Returns the folder with the programs of the previous release, or skips the calling test.</summary>
-    public static string FindPreviousRelease() => FindRelease("HA_PREVIOUS_RELEASE");
-
-    /// <summary>The same for the oldest release from which a cluster can upgrade.</summary>
-    public static string FindOldestRelease() => FindRelease("HA_OLDEST_RELEASE");
-
-    private static string FindRelease(string variable)
+    public static string FindPreviousRelease()
     {
-        var release = Environment.GetEnvironmentVariable(variable);
+        var release = Environment.GetEnvironmentVariable("HA_PREVIOUS_RELEASE");
         Skip.If(release is null, "needs an earlier release: ./ha test release builds it, in a clone with full history");
         return Path.GetFullPath(Path.Combine(Folder, "..", "earlier", release, "bin"));
     }

@@ -2,8 +2,6 @@
 import json
 import time
 
-from . import earlier_release
-
 POLL_SECONDS = 1
 
 
@@ -18,10 +16,8 @@ def wait_until(condition, seconds):
 
 
 class Node:
-    def __init__(self, module, *versions):
-        """The versions are those of the programs that take part in a change."""
+    def __init__(self, module):
         self.module = module
-        self.is_earlier = any(map(earlier_release.is_earlier, versions))
 
     def run(self, arguments, text=None):
         """Returns the exit status, the output and the errors."""
@@ -38,8 +34,6 @@ class Node:
 
     def change(self, arguments, text=None):
         """Returns the object that the command prints. The text is its standard input."""
-        if self.is_earlier:
-            return earlier_release.change(self.run, arguments, text)
         _, output, errors = self.run([*arguments, "-o", "json"], text)
         try:
             return json.loads(output)

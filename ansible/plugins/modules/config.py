@@ -49,7 +49,6 @@ from ..module_utils import messages, preview, text as common
 from ..module_utils.machine import Service
 from ..module_utils.node import Node, wait_until
 
-MEMBER_WAIT_SECONDS = 120
 FIRST_CHECK_SECONDS = 5
 
 # With this line of config export, the cluster would refuse every change after the first as outdated.
@@ -67,14 +66,9 @@ def list_lacking_files(text):
 
 def apply(module, node, text):
     """Returns the result, and the published files. Only the node knows which files the text names, and it refuses others up front."""
-    count = module.params["nodes"]
-    arguments = ["config", "apply", "-", "--comment", "ansible"]
+    arguments = ["config", "apply", "-", "--comment", "ansible", "--wait-for-nodes", str(module.params["nodes"])]
     arguments += ["--allow-removal"] if module.params["allow_removal"] else []
     arguments += ["--dry-run"] if module.check_mode else []
-    if not node.is_earlier:
-        arguments += ["--wait-for-nodes", str(count)]
-    elif not wait_until(lambda: sum(member["status"] == "up" for member in node.list_members()) >= count, MEMBER_WAIT_SECONDS):
-        return {"ok": False, "message": f"Fewer than {count} nodes are members after {MEMBER_WAIT_SECONDS} s; see haactors status."}, []
 
     def publish(files):
         return node.change(arguments + [word for file in files for word in ("--publish", file)], text)
@@ -117,7 +111,7 @@ def main():
         },
         supports_check_mode=True)
     service = Service(module)
-    node = Node(module, service.installed, service.running)
+    node = Node(module)
     text = EXPORT_HEADER.sub("", common.read_content(module))
 
     def finish(errors, report, **result):

@@ -100,7 +100,7 @@ def main():
         },
         supports_check_mode=True)
     service = Service(module)
-    node = Node(module, service.installed, service.running)
+    node = Node(module)
     own_lines, content = list_own_lines(module.params), common.read_content(module)
     text = "\n".join([*own_lines, content])
     former = read(NODE_FILE)

@@ -20,14 +20,12 @@ needs_drain: { description: Whether the nodes have to be drained and upgraded in
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils import messages
-from ..module_utils.machine import Service
 from ..module_utils.node import Node
 
 
 def main():
     module = AnsibleModule(argument_spec={})
-    # The installed program prints the result, whichever release runs.
-    result = Node(module, Service(module).installed).change(["upgrade", "--all"])
+    result = Node(module).change(["upgrade", "--all"])
     message, needs_drain = "\n".join(messages.translate(result["message"])), bool(result.get("needsDrain"))
     if not result["ok"] and not needs_drain:
         module.fail_json(msg=message)

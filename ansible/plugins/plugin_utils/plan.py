@@ -7,6 +7,8 @@ import re
 
 from ..module_utils.machine import NODE_FILE
 
+OLDEST_RELEASE = "0.12"
+
 
 def to_numbers(version):
     """A version is MAJOR.MINOR.PATCH+TIME.COMMIT."""
@@ -103,6 +105,8 @@ class Plan:
             yield f"haactors_address must be set, because another host has {own['address']} too."
         if own["running"] == "unpackaged":
             yield "The running node is not from the Debian package."
+        elif own["running"] and to_numbers(own["running"]) < to_numbers(OLDEST_RELEASE):
+            yield f"The node runs {own['running']}. First upgrade all nodes to {OLDEST_RELEASE}, with the collection of that release."
         elif own["file"] == "foreign" and own["running"] and own["revision"] < 0:
             yield ("The node runs its own file, without config apply. Run haactors invite on it, or set ha.admin.apply.enabled = on in a "
                    "cluster with a key.")

@@ -186,7 +186,7 @@ public sealed class AcmeTable(TimeProvider time)
         {
             var versions = string.Join('\n', Entries.Order(ByAge).Select(entry => $"{entry.Id} {entry.Stamp} {entry.Author}"));
             var hash = IsEmpty ? "" : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(versions)));
-            return _digest = new AcmeDigest("", hash, [.. Wanted.Take(AcmeDigest.MaxWanted)]) { Stamp = _version, RemovesUnused = true };
+            return _digest = new AcmeDigest("", hash, [.. Wanted.Take(AcmeDigest.MaxWanted)]) { Stamp = _version };
         }
     }
 }

@@ -199,7 +199,7 @@ internal static class ClusterTables
         {
             LateWakeUps = last?.Wire?.LateWakeUps ?? 0,
             WorstLateMs = last?.Wire?.WorstLateMs ?? 0,
-            Version = VersionOf(last),
+            Version = last?.Release ?? "",
             DownSince = lost.UnixMs == 0 ? "" : DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(lost.UnixMs)),
         };
     }
@@ -225,16 +225,7 @@ internal static class ClusterTables
         {
             LateWakeUps = report?.Wire?.LateWakeUps ?? 0,
             WorstLateMs = report?.Wire?.WorstLateMs ?? 0,
-            Version = VersionOf(report),
+            Version = report?.Release ?? "",
         };
     }
-
-    // Releases 0.1 and 0.2 do not report their version, and 0.1 reports no leader either.
-    private static string VersionOf(ClusterMessages.NodeReport? report) => report switch
-    {
-        null => "",
-        { Release: { } release } => release,
-        { Leader: null } => "0.1",
-        _ => "0.2",
-    };
 }

@@ -19,7 +19,7 @@ internal static class TrafficResults
         traffic.Reports.Where(report => report.Node != self && report.Backend == backend)
             .SelectMany(report => report.Servers).Where(entry => entry.Server == server).Sum(CountSuccesses);
 
-    // Release 0.5 reports only the servers' responses. In mode tcp, a session has a latency only if it has reached a server.
+    // In mode tcp, a session has a latency only if it has reached a server.
     private static long CountSuccesses(ClusterMessages.ServerSessions entry)
     {
         var counts = entry.Counts ?? TrafficCounts.None;

@@ -92,18 +92,16 @@ internal sealed class BarrierActor : ReceiveActor, IWithTimers
             UpdatePeers(barrier);
     }
 
-    // A joining peer is awaited too, because it may own VIPs. Its first report shows whether it can read the request.
+    // A joining peer is awaited too, because it may own VIPs.
     private void UpdatePeers(PendingBarrier barrier)
     {
         foreach (var name in barrier.Awaited.Where(name => name != _node).ToList())
         {
-            if (_snapshot.View.Nodes.GetValueOrDefault(name) is not { IsLeaving: false } peer || LacksBarrier(peer))
+            if (_snapshot.View.Nodes.GetValueOrDefault(name) is not { IsLeaving: false } peer)
                 Record(barrier, name, SettleOutcome.MayLag);
             else if (peer.IsUp && _snapshot.HasReported(peer) && !barrier.Asked.ContainsKey(name))
                 SendRequest(barrier, name, Context.SelectOnNode(peer.Address));
         }
-
-        bool LacksBarrier(NodeMember peer) => _snapshot.HasReported(peer) && !_snapshot.Reports[peer.Name].HasBarrier;
     }
 
     // The request carries the entries, because Akka's replicator confirms a write only for all nodes together.

@@ -32,7 +32,7 @@ public static class BarrierMessages
         /// <summary>The known reasons for that, as sentences for the operator.</summary>
         public ImmutableArray<string> Warnings { get; init; } = [];
 
-        /// <summary>True if a count may be older: a node is unconfirmed, runs release 0.6, has an old worker or lacks a command.</summary>
+        /// <summary>True if a count may be older: a node is unconfirmed, has an old worker or lacks a command.</summary>
         public bool MayLag { get; init; }
     }
 

@@ -7,7 +7,7 @@ namespace HaActors.Actors.Cluster;
 
 /// <summary>
 /// Finds the nodes that lack a VIP, or an address, port or backend that other nodes serve on it. A pure function of the snapshot. A node
-/// that sends no catalog (its list of VIPs and of what it serves on them), such as one of an earlier version, is assumed to lack nothing.
+/// that sends no catalog (its list of VIPs and of what it serves on them) is assumed to lack nothing.
 /// </summary>
 /// <remarks>
 /// Placement reacts only to established items: those that at least half of the nodes have, or that the VIP's owner has. An item that a

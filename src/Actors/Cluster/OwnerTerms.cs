@@ -18,8 +18,6 @@ internal static class OwnerTerms
     {
         if (!snapshot.Owners().TryGetValue(vip, out var owner) || snapshot.RankOf(vip, owner) == 0)
             return false;
-        if (!snapshot.Plan.HasTerms || IsLedByRelease06(snapshot))
-            return !snapshot.Plan.Includes(owner);
         return snapshot.Plan.Rankings.GetValueOrDefault(vip)?.Ends != snapshot.TermOf(vip);
     }
 
@@ -44,8 +42,4 @@ internal static class OwnerTerms
     private static bool HasLost(ClusterSnapshot snapshot, string first, string vip) => snapshot.Owners().ContainsKey(vip)
         ? snapshot.HasUnplannedOwner(vip)
         : !snapshot.HasCurrentReport(first) || snapshot.Keeps(first, vip);
-
-    // Such a leader makes no plan for a return, so a node would wait for ever.
-    private static bool IsLedByRelease06(ClusterSnapshot snapshot) => snapshot.View.Nodes.Values.Any(
-        node => node.Address.Equals(snapshot.View.Leader) && snapshot.Reports.GetValueOrDefault(node.Name) is { Connections: null });
 }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using HaActors.Actors.Cluster;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Model;
 using HaActors.Net.Model;
@@ -7,27 +6,16 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Commands;
 
 /// <summary>
-/// Converts between the state of an address and the entries per backend that releases before 0.5 use instead. No step changes the state of
-/// a server, and the new entries lose against any later command. Pure.
+/// Converts the entries per backend that releases before 0.5 have stored into the state of an address. No step changes the state of a
+/// server, and the new entries lose against any later command. Pure.
 /// </summary>
 /// <param name="settings">The effective settings.</param>
 internal sealed class AddressMigration(NodeConfiguration settings, OperatorIntent intent)
 {
     private const string Drain = "drain";
 
-    private static readonly Version FirstRelease = new(0, 5);
-
     private readonly AddressStates _states = new(settings, intent);
     private readonly ServiceMap _map = ServiceMap.Of(settings);
-
-    /// <summary>True if a member or a failed node ignores the states of addresses.</summary>
-    public static bool HasEarlierRelease(ClusterSnapshot snapshot, string self) =>
-        snapshot.Reports.Values.Concat(snapshot.LastReports.Values)
-            .Any(report => report.Node != self && Version.TryParse(report.Release, out var release) && release < FirstRelease);
-
-    /// <summary>Returns the entries with which an earlier release gives each server the same state.</summary>
-    public ImmutableArray<IntentEntry> Expand() =>
-        [.. _states.FindOverridden().Select(each => Copy(each.By, AddressStates.OwnKeyOf(each.Backend, each.Server)))];
 
     /// <summary>
     /// Returns the next step towards one entry per drained address. Call it only when all nodes have the same entries, because the

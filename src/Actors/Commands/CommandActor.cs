@@ -96,9 +96,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
     {
         var snapshot = _snapshot with { Intent = _intent.Current };
         var addresses = new AddressMigration(_settings.Effective, snapshot.Intent);
-        if (AddressMigration.HasEarlierRelease(snapshot, _settings.Current.Node.Name))
-            CleanUp(addresses.Expand());
-        else if (IntentPruner.MayPrune(snapshot) && _unreached.Find(snapshot).IsEmpty)
+        if (IntentPruner.MayPrune(snapshot) && _unreached.Find(snapshot).IsEmpty)
             CleanUp(addresses.Compact() is { IsEmpty: false } step ? step : _pruner.Prune(_settings.Effective, snapshot));
     }
 

@@ -189,17 +189,16 @@ internal sealed class IntentCommands(NodeConfiguration settings, ClusterSnapshot
         state.ToKeyword(),
         MinStamp: new AddressStates(settings, snapshot.Intent).FindLatest(backend, server)?.Stamp + 1 ?? 0);
 
-    /// <summary>Sets the state of an address, and of those of its servers that have or need an entry of their own.</summary>
+    /// <summary>Sets the state of an address, and of those of its servers that have an entry of their own.</summary>
     private IEnumerable<IntentValue> AddressValues(string address, List<(string Backend, ServerSettings Server)> servers, AdminState state)
     {
         var (intent, value) = (snapshot.Intent, state.ToKeyword());
-        var needsAll = AddressMigration.HasEarlierRelease(snapshot, settings.Node.Name);
         var addresses = servers.Select(each => each.Server.Address).ToHashSet();
         var ofRemovedSites = OrphanedCommands.Find(settings, intent).Where(entry => entry is { Kind: IntentKey.ServerState, Value: "drain" }
             && addresses.Any(each => ServerSettings.IsGeneratedName(entry.Subject.Split('/')[^1], each)));
         var keys = servers.Select(each => AddressStates.OwnKeyOf(each.Backend, each.Server))
             .Concat(ofRemovedSites.Select(entry => entry.Key))
-            .Where(key => needsAll || intent.ValueOf(key).Length > 0)
+            .Where(key => intent.ValueOf(key).Length > 0)
             .Prepend(AddressStates.KeyOf(address)).ToList();
 
         var states = new AddressStates(settings, intent);

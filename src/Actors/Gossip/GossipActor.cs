@@ -208,7 +208,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers, IWithUnboundedSta
     }
 
     /// <summary>
-    /// Resends all health reports to a peer whose actor has restarted, as in each reload of release 0.4. A peer whose whole process has
+    /// Resends all health reports to a peer whose actor has restarted. A peer whose whole process has
     /// restarted receives them when it joins the cluster.
     /// </summary>
     private void RecordSender(string node, bool isSameProcess)

@@ -31,8 +31,7 @@ internal sealed class GroupOutsiders
                 _outsiders[server] = result.Last.ReplicationSource;
             else if (result.Last is { Ok: true } or { Code: ProbeCode.L7ROLE })
                 _outsiders.Remove(server);
-            // Release 0.10 passes on only a replica's source.
-            if ((result.Last.Upstreams ?? (result.Last.Code == ProbeCode.L7ROLE ? result.Last.ReplicationSource : null)) is { } upstreams)
+            if (result.Last.Upstreams is { } upstreams)
                 _upstreams[server] = upstreams;
         }
 

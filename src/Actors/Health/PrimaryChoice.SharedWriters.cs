@@ -71,8 +71,7 @@ internal sealed partial record PrimaryChoice
     private PrimaryChoice Elect(List<PrimaryVote> peers, bool hasVote, DateTimeOffset now)
     {
         var votes = hasVote ? [Own!, .. peers] : peers;
-        // All nodes must apply the same rule, and release 0.6 knows no terms.
-        var server = peers.Exists(vote => vote.Term is null) ? PrimaryVote.Count(votes)! : PrimaryVote.FindSenior(votes)!.Server;
+        var server = PrimaryVote.FindSenior(votes)!.Server;
         var senior = PrimaryVote.FindSenior(votes.Where(vote => vote.Server == server && vote.Term is not null)) ?? CreateVote(server, now);
         return this with
         {

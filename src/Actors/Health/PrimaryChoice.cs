@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
-using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Net.Health;
@@ -96,7 +95,6 @@ internal sealed partial record PrimaryChoice
         var last = result.Last with { Primary = null };
         if (IsManaged && result.Server != Server)
             return result with { State = HealthState.Standby, Last = last.Ok ? last with { Code = ProbeCode.L7ROLE } : last };
-        // Peers of release 0.5 recognize this node's choice by the word "primary".
         if (last.IsRoleAssumed)
             last = last with { Detail = $"last primary; {last.Detail}" };
         if (Server is null && Stale.ContainsKey(result.Server))
@@ -115,7 +113,7 @@ internal sealed partial record PrimaryChoice
         }
 
         if (Own!.IsSuccessor && last.Ok)
-            last = last with { Detail = last.Detail + Release05Texts.Successor };
+            last = last with { Detail = $"{last.Detail} after a failover" };
         if (last.Ok || claim.IsShared)
             last = last with { Standing = Own.IsSuccessor ? PrimaryStanding.Successor : PrimaryStanding.Chosen };
         return result with { Last = last with { WriterTerm = Own.Term }, Since = DateTimeOffset.FromUnixTimeMilliseconds(Own.SinceUnixMs) };

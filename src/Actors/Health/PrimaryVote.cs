@@ -52,26 +52,23 @@ internal sealed record PrimaryVote(string Server, long SinceUnixMs, bool IsSucce
 
     private static PrimaryVote? OfPeer(ClusterSnapshot snapshot, string node, BackendSettings backend)
     {
-        var votes = (from server in backend.Servers
-                     where backend.RoleOf(server)?.ChoosesPrimary == true
-                     let health = snapshot.Health.Find(node, backend.Name, server.Name)
-                     where health?.Address == server.Address && IsInUse(health)
-                     let marks = Release05Texts.MarksOf(health)
-                     where marks.HasFlag(CheckMarks.Primary)
-                     orderby server.Backup
-                     select new PrimaryVote(server.Name, health.SinceUnixMs, marks.HasFlag(CheckMarks.Successor))
-                     {
-                         Node = node,
-                         IsConfirmed = marks.HasFlag(CheckMarks.Confirmed),
-                         Term = health.WriterTerm,
-                         IsFailing = !IsUp(health),
-                     }).ToList();
-        // Release 0.5 reports every writer of Galera, and uses the first. It follows no votes there, so its choice must win a tie.
-        return votes.Count > 1 ? votes[0] with { SinceUnixMs = long.MaxValue, IsSuccessor = true } : votes.FirstOrDefault();
+        var votes = from server in backend.Servers
+                    where backend.RoleOf(server)?.ChoosesPrimary == true
+                    let health = snapshot.Health.Find(node, backend.Name, server.Name)
+                    where health?.Address == server.Address && IsInUse(health) && health.Marks.HasFlag(CheckMarks.Primary)
+                    orderby server.Backup
+                    select new PrimaryVote(server.Name, health.SinceUnixMs, health.Marks.HasFlag(CheckMarks.Successor))
+                    {
+                        Node = node,
+                        IsConfirmed = health.Marks.HasFlag(CheckMarks.Confirmed),
+                        Term = health.WriterTerm,
+                        IsFailing = !IsUp(health),
+                    };
+        return votes.FirstOrDefault();
     }
 
     private static bool IsInUse(ClusterMessages.ServerHealth health) => health.WriterTerm is not null || IsUp(health);
 
     private static bool IsUp(ClusterMessages.ServerHealth health) =>
-        DisplayText.ParseHealthState(health.State) == HealthState.Up || health.Marks?.HasFlag(CheckMarks.HeldBack) == true;
+        DisplayText.ParseHealthState(health.State) == HealthState.Up || health.Marks.HasFlag(CheckMarks.HeldBack);
 }

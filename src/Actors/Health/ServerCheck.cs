@@ -246,7 +246,7 @@ internal sealed class ServerCheck(
         else if (_own.Last.Code != ProbeCode.Unknown)
         {
             var last = _own.Last;
-            Publish(_own.State, IsSlow() ? last with { Late = LateResponse.Passed, Detail = last.Detail + Release05Texts.Slow } : last);
+            Publish(_own.State, IsSlow() ? last with { Late = LateResponse.Passed, Detail = $"{last.Detail} (only slow)" } : last);
         }
     }
 

@@ -56,7 +56,7 @@ internal static class SharedProbing
             var result = new PeerCheckResult(state, node, $"{health.Check} {health.Detail}".TrimEnd())
             {
                 Code = Enum.TryParse<ProbeCode>(health.Check, out var code) ? code : ProbeCode.Unknown,
-                IsSlow = Release05Texts.MarksOf(health).HasFlag(CheckMarks.Slow),
+                IsSlow = health.Marks.HasFlag(CheckMarks.Slow),
             };
             if (state.IsUsable())
                 return result;

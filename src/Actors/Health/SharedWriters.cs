@@ -33,9 +33,6 @@ internal sealed class SharedWriters(TimeProvider time)
     /// <summary>The writer, or former writer, whose writes a lock holds up; null if there is none.</summary>
     public string? Blocked { get; private set; }
 
-    /// <summary>True while a peer would let its sessions go on writing to a replaced writer once the lock ends.</summary>
-    public bool HasLingeringPeer { get; set; }
-
     /// <param name="servers">The servers whose check requires a primary.</param>
     /// <param name="checks">The latest results, by server.</param>
     public void Update(
@@ -65,7 +62,7 @@ internal sealed class SharedWriters(TimeProvider time)
             if (isLocked && (server == choice.Latest || (server == wasBlocked && Blocked is null)))
                 Blocked = server;
             var isTransferring = result.Last.Galera is not null && _galera.IsBlockedByTransfer(server);
-            if (isTransferring || (isLocked && !check.Probe.Role!.KeepsBlockedWriter && !HasLingeringPeer))
+            if (isTransferring || (isLocked && !check.Probe.Role!.KeepsBlockedWriter))
                 _toReplace.Add(server);
             if (isInUse && IsFull(result) && _galera.WasStalled(server))
                 RemainingWait = StallPollInterval;

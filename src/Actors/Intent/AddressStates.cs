@@ -34,7 +34,7 @@ internal sealed class AddressStates(NodeConfiguration settings, OperatorIntent i
         select KeyValuePair.Create(entry.Key, entry)));
 
     /// <summary>The servers that have another state than their own entries give them.</summary>
-    public IEnumerable<(string Backend, ServerSettings Server, IntentEntry By)> FindOverridden() =>
+    private IEnumerable<(string Backend, ServerSettings Server, IntentEntry By)> FindOverridden() =>
         from backend in intent.Addresses.IsEmpty ? [] : settings.Backends
         from server in backend.Servers
         let entry = FindDeciding(backend.Name, server)

@@ -21,11 +21,7 @@ public static class ClusterMessages
     /// <param name="Drained">The node is about to stop and should get no VIPs.</param>
     /// <param name="FailedBackends">Backends required by VIPs that have no usable server on this node; sorted.</param>
     /// <param name="Owned">The VIPs that the node is Master for, in name order.</param>
-    /// <param name="Load">Null from a node of an earlier version.</param>
-    /// <param name="FailedTracks">
-    /// The failed tracks of weight 0, sorted. Such a failure prevents the node from owning the VIPs that use the track. Null from a node of
-    /// an earlier version.
-    /// </param>
+    /// <param name="FailedTracks">The failed tracks of weight 0, sorted. They keep the VIPs that use them off the node.</param>
     /// <remarks>Properties that were added later are nullable, so that even the report of an unsupported release is read.</remarks>
     public sealed record NodeReport(
         string Node,
@@ -42,7 +38,7 @@ public static class ClusterMessages
         ImmutableArray<string>? FailedTracks = null,
         NodeWire? Wire = null) : IClusterMessage
     {
-        /// <summary><see cref="Plan.Origin"/> of the newest plan that the node knows; 0 from a node of an earlier version.</summary>
+        /// <summary><see cref="Plan.Origin"/> of the newest plan that the node knows.</summary>
         public long PlanOrigin { get; init; }
 
         /// <summary><see cref="Plan.MadeAt"/> of that plan.</summary>
@@ -55,7 +51,7 @@ public static class ClusterMessages
         /// <summary>A hash of the sender's copy of the state set by operator commands.</summary>
         public long? IntentDigest { get; init; }
 
-        /// <summary>Whether the sender can confirm that a command has taken effect. False from release 0.6.</summary>
+        /// <summary>Always true. Release 0.12 would otherwise not wait for the sender to confirm a command.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool HasBarrier { get; init; }
 
@@ -88,11 +84,11 @@ public static class ClusterMessages
 
         /// <summary>
         /// The VIPs whose existing connections the node still serves after a planned move to another node, or will serve after a move that
-        /// is being prepared. Null from a node of an earlier version.
+        /// is being prepared.
         /// </summary>
         public ImmutableArray<string>? Kept { get; init; }
 
-        /// <summary>See <see cref="ConnectionRelay.Connections"/>. Null from release 0.6.</summary>
+        /// <summary>See <see cref="ConnectionRelay.Connections"/>.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public ImmutableArray<VipConnections>? Connections { get; init; }
 
@@ -100,7 +96,7 @@ public static class ClusterMessages
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public long ResetConnections { get; init; }
 
-        /// <summary>The nodes that the sender has seen fail too often, which may include itself. Null from release 0.6.</summary>
+        /// <summary>The nodes that the sender has seen fail too often, which may include itself.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public ImmutableArray<string>? Flapping { get; init; }
 
@@ -125,13 +121,10 @@ public static class ClusterMessages
         /// <summary>The node's view of each VIP that has a provider. Null if there is none.</summary>
         public ImmutableArray<RouteStatus>? Routes { get; init; }
 
-        /// <summary>Problems that components of the node have raised. Null if there are none or the node runs an earlier version.</summary>
+        /// <summary>Problems that components of the node have raised. Null if there are none.</summary>
         public ImmutableArray<StatusMessages.ReportedProblem>? Problems { get; init; }
 
-        /// <summary>
-        /// The heartbeats and address conflicts that the node sees on the network. Null from a node of an earlier version, which also sends
-        /// no configuration or catalog hash.
-        /// </summary>
+        /// <summary>The heartbeats and address conflicts that the node sees on the network.</summary>
         public StatusMessages.WireReport? Observed { get; init; }
 
         /// <summary><see cref="Net.Model.ConfigFingerprint.Hash"/> of its configuration.</summary>
@@ -202,10 +195,7 @@ public static class ClusterMessages
     public sealed record HealthReport(
         string Node, long Incarnation, long Version, string Backend, ImmutableArray<ServerHealth> Servers) : IClusterMessage
     {
-        /// <summary>
-        /// Identifies this page if the report is split because the backend has many servers. Nodes of an earlier version send only one page
-        /// and use only the first.
-        /// </summary>
+        /// <summary>Identifies this page if the report is split because the backend has many servers.</summary>
         public Piece Piece { get; init; }
     }
 
@@ -241,10 +231,9 @@ public static class ClusterMessages
         /// <summary>The host and port that were checked. Null if the node does not report them.</summary>
         public string? Address { get; init; }
 
-        /// <summary>Null from release 0.5, which has them only in the wording of <see cref="Detail"/>.</summary>
-        public CheckMarks? Marks { get; init; }
+        public CheckMarks Marks { get; init; }
 
-        /// <summary>See <see cref="Net.Health.ProbeResult.WriterTerm"/>. Null from release 0.6.</summary>
+        /// <summary>See <see cref="Net.Health.ProbeResult.WriterTerm"/>.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public long? WriterTerm { get; init; }
     }

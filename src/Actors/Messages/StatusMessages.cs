@@ -23,11 +23,11 @@ public static class StatusMessages
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? OmittedSubjects { get; init; }
 
-        /// <summary>See <see cref="Problem.Share"/>. Null from release 0.5.</summary>
+        /// <summary>See <see cref="Problem.Share"/>.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public FailureShare? Share { get; init; }
 
-        /// <summary>The <see cref="ShareLines"/> of <see cref="OmittedSubjects"/>. Null before release 0.8.</summary>
+        /// <summary>The <see cref="ShareLines"/> of <see cref="OmittedSubjects"/>.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? OmittedShares { get; init; }
 
@@ -52,10 +52,10 @@ public static class StatusMessages
         ImmutableArray<string> Lossy,
         ImmutableArray<ConflictingHost> Rivals)
     {
-        /// <summary>The source addresses on its links that are down. Null if there are none, and before release 0.8.</summary>
+        /// <summary>The source addresses on its links that are down. Null if there are none.</summary>
         public ImmutableArray<string>? Unlinked { get; init; }
 
-        /// <summary>The VIPs that it would not take early from a silent host. Null from release 0.4.</summary>
+        /// <summary>The VIPs that it would not take early from a silent host.</summary>
         public ImmutableArray<SlowTakeover>? SlowTakeovers { get; init; }
 
         /// <summary>Compares the contents of the lists.</summary>

@@ -128,9 +128,6 @@ public sealed record AcmeDigest(string Id, string Hash, ImmutableArray<string> W
 
     private static readonly ConditionalWeakTable<AcmeDigest, HashSet<string>> WantedSets = [];
 
-    /// <summary>Always true. Nodes of releases 0.4 and 0.5 remove no entries unless all their peers say so.</summary>
-    public bool RemovesUnused { get; init; }
-
     /// <summary>A node whose list was cut is assumed to have every certificate. Its peers take over those that it does not order.</summary>
     public bool CanOrder(string id) => Wanted.Length >= MaxWanted || WantedSets.GetValue(this, each => [.. each.Wanted]).Contains(id);
 }

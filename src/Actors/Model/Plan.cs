@@ -22,16 +22,13 @@ public sealed record Plan(
     /// <summary>The nodes that the planner considered.</summary>
     public ImmutableSortedSet<string>? Members { get; init; }
 
-    /// <summary>When the cluster's first plan was made, in Unix seconds. 0 if an earlier version made it or there is no plan.</summary>
+    /// <summary>When the cluster's first plan was made, in Unix seconds. 0 if there is no plan.</summary>
     public long Origin { get; init; }
 
     /// <summary>
     /// When the plan was made, in Unix milliseconds. A leader forgets its plans when it rejoins the cluster, so it can use an epoch twice.
     /// </summary>
     public long? MadeAt { get; init; }
-
-    /// <summary>False if a node of release 0.6 has made or forwarded the plan, which then lacks <see cref="VipRanking.Ends"/>.</summary>
-    public bool HasTerms { get; init; }
 
     /// <summary>The key that orders plans.</summary>
     public PlanStamp Stamp => new(Origin, Epoch, Leader, MadeAt);
@@ -54,7 +51,6 @@ public sealed record Plan(
         Pins.SequenceEqual(other.Pins)
         && Drains.SetEquals(other.Drains)
         && (Rankings.IsEmpty || (Members ?? []).SetEquals(other.Members ?? []))
-        && (Rankings.IsEmpty || HasTerms == other.HasTerms)
         && Rankings.Count == other.Rankings.Count
         && Rankings.All(pair => other.Rankings.TryGetValue(pair.Key, out var ranking)
             && pair.Value.HasSamePlacement(ranking));

@@ -34,7 +34,7 @@ public sealed record RequestFailure(string Node, string Backend, RequestVerdict 
     /// <summary>In mode tcp, the frontend whose connections reach no server; otherwise empty.</summary>
     public string Frontend { get; init; } = "";
 
-    /// <summary>Null from release 0.5, and for the failures that a report only lists.</summary>
+    /// <summary>Null for the failures that a report only lists.</summary>
     public FailureShare? Share { get; init; }
 }
 

@@ -16,7 +16,7 @@ internal static class SkippedRelease
         let report = snapshot.Reports.GetValueOrDefault(node)
         where report is not null && IsTooOld(report.Release)
         let text = $"{node} runs {UnsupportedReleases.Name}, which this release does not support: operator commands, certificates "
-            + $"and connections may be lost. Stop that node and upgrade it now, or {UnsupportedReleases.Remedy}."
+            + $"and connections may be lost. Stop that node and upgrade it now, or go back and {UnsupportedReleases.Remedy}."
         select new StatusMessages.ProblemRow(ProblemKind.SkippedRelease, ProblemSeverity.Warning, text, "") { Nodes = [node] };
 
     // The first releases report no version.

@@ -77,10 +77,6 @@ internal sealed class ReturnPolicy(ClusterSnapshot snapshot, NodeConfiguration s
         foreach (var member in group)
         {
             var owner = snapshot.Owners().GetValueOrDefault(member, node);
-
-            // Release 0.6 does not count.
-            if (snapshot.Reports[node].Connections is null || snapshot.Reports[owner].Connections is null)
-                return 0;
             if (snapshot.Keeps(node, member))
                 lead += snapshot.CountConnections(node, member);
             if (owner != node)

@@ -26,7 +26,7 @@ internal sealed record PlanBody(
     /// <summary>See <see cref="Plan.MadeAt"/>.</summary>
     public long? MadeAt { get; init; }
 
-    /// <summary>See <see cref="Plan.HasTerms"/>.</summary>
+    /// <summary>Always true. Release 0.12 would otherwise misjudge takeovers.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasTerms { get; init; }
 
@@ -60,7 +60,7 @@ internal sealed record PlanBody(
         {
             Members = plan.Members?.ToArray(),
             MadeAt = plan.MadeAt,
-            HasTerms = plan.HasTerms,
+            HasTerms = true,
         };
     }
 
@@ -99,12 +99,10 @@ internal sealed record PlanBody(
             Members = Members?.ToImmutableSortedSet(StringComparer.Ordinal),
             Origin = Origin,
             MadeAt = MadeAt,
-            HasTerms = HasTerms,
         };
     }
 
     /// <summary>One VIP of the plan.</summary>
-    /// <param name="IsRelief">Always false from a node of an earlier version. The same applies to <paramref name="IsSpared"/>.</param>
     internal sealed record Ranking(string Name, byte[] Ranks, string Reason, bool IsRelief = false, bool IsSpared = false)
     {
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -64,7 +64,7 @@ internal sealed class MaintenanceOutlook(
 
     private bool IsHealthyOn(string node, string backend, HealthMessages.BackendServer server) =>
         node != settings.Node.Name && snapshot.Health.Find(node, backend, server.Server) is { } health
-            ? CanTakeClients(DisplayText.ParseHealthState(health.State), Release05Texts.MarksOf(health))
+            ? CanTakeClients(DisplayText.ParseHealthState(health.State), health.Marks)
             : CanTakeClients(server.State, server.Marks);
 
     private static bool CanTakeClients(HealthState? state, CheckMarks marks) =>

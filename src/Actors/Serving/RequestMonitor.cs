@@ -122,7 +122,6 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
     internal ImmutableArray<string> ListFailingVisits(ServiceMap map) =>
         [.. _backends.Where(each => each.Value.Verdict == RequestVerdict.Failing).Select(each => each.Key).Where(map.IsMonitored)];
 
-    // The text is for the nodes of release 0.5.
     private static void Report(
         ProblemKind kind, ProblemSeverity severity, Dictionary<string, (string Title, FailureShare Share)> failures, NodeProblems problems)
     {

@@ -8,7 +8,7 @@ namespace HaActors.Config.Nodes;
 /// How this machine takes part in a cluster that holds its configuration. It is kept in the state folder and supplies the keys that the
 /// node's file omits, so that a rewritten file does not take the node out of its cluster. Property names are JSON keys on disk.
 /// </summary>
-/// <param name="HostName">Only for a return to release 0.5, which uses the name in <paramref name="Node"/> while this one matches.</param>
+/// <param name="HostName">Unused. Release 0.12 rejects a record without it.</param>
 /// <param name="Address">The last address. The node selects another one if the machine no longer has it.</param>
 /// <param name="File">The absolute path of the node's file.</param>
 /// <param name="KeyFile">The absolute path of the cluster key, or empty.</param>

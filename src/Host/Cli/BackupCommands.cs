@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Net.NetworkInformation;
 using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Host.Backup;
@@ -68,11 +67,6 @@ internal sealed class BackupCommands(Func<Interfaces> interfaces, TextWriter out
     {
         if (FolderLock.IsHeld(state))
             throw new IOException($"{state} is in use. Stop the node, which would overwrite the restored state");
-
-        // Earlier releases do not lock the folder, but always open their cluster port.
-        var port = archive.Origin.ClusterPort;
-        if (IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(listener => listener.Port == port))
-            throw new IOException($"the cluster port {port} is in use. Stop the node, which would overwrite the restored state");
         var restorer = new BackupRestorer(archive, state);
         if (!isForced && restorer.FindConflicts() is [_, ..] conflicts)
             throw new IOException(string.Join("\n  ", conflicts.Prepend("these files differ from it; add --force to set them aside:")));

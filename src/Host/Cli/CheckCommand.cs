@@ -6,6 +6,7 @@ using HaActors.Host.Common;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 using HaActors.Host.State;
+using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
 using HaActors.Proxy.Tls;
@@ -121,8 +122,8 @@ internal static class CheckCommand
     {
         if (since is null || !ReleaseChanges.Releases.Contains(since))
             return;
-        if (ReleaseChanges.IsTooOld(since))
-            errors.WriteLine($"warning: upgrade all nodes to {ReleaseChanges.Oldest} first; its check names the changes since {since}");
+        if (UnsupportedReleases.Contains(since))
+            errors.WriteLine($"warning: upgrade all nodes to {UnsupportedReleases.Oldest} first; its check names the earlier changes");
         foreach (var change in ReleaseChanges.DescribeSince(since, result))
             errors.WriteLine(change);
         errors.WriteLine($"note: CHANGELOG.md lists all changes since {since}, including those of commands, status and logs");

@@ -1,10 +1,7 @@
-using System.Text.Json.Nodes;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Rollout;
-using HaActors.Host.Common;
 using HaActors.Host.Upgrade;
 using HaActors.PbmProtocol;
-using HaActors.PbmProtocol.Client;
 
 namespace HaActors.Host.Cli;
 
@@ -43,9 +40,10 @@ internal sealed class ClusterUpgradeCommand(string socketPath, TextWriter output
         using var collected = new StringWriter();
         using var failure = new StringWriter();
         var progress = PrintsJson ? collected : output;
-        var status = await (IsDryRun
-            ? PreviewAsync(progress, failure)
-            : UpgradeCommand.RunAsync(socketPath, new UpgradeCluster(OwnProgram.Command, OwnProgram.Release), progress, failure));
+        var request = IsDryRun
+            ? new PreviewUpgrade(OwnProgram.Command, OwnProgram.Release)
+            : new UpgradeCluster(OwnProgram.Command, OwnProgram.Release);
+        var status = await UpgradeCommand.RunAsync(socketPath, request, progress, failure);
         errors.Write(failure.ToString());
         if (PrintsJson)
         {
@@ -54,41 +52,5 @@ internal sealed class ClusterUpgradeCommand(string socketPath, TextWriter output
         }
 
         return status;
-    }
-
-    private async Task<int> PreviewAsync(TextWriter progress, TextWriter failure)
-    {
-        using var refusal = new StringWriter();
-        var request = new PreviewUpgrade(OwnProgram.Command, OwnProgram.Release);
-        var status = await UpgradeCommand.RunAsync(socketPath, request, progress, refusal);
-        if (refusal.ToString().Contains(UpgradeCommand.UnknownToNode, StringComparison.Ordinal))
-            return await CompareVersionsAsync(progress, failure);
-        failure.Write(refusal.ToString());
-        return status;
-    }
-
-    /// <summary>The dry run for a node before 0.11, which cannot test a program without upgrading to it.</summary>
-    private async Task<int> CompareVersionsAsync(TextWriter progress, TextWriter failure)
-    {
-        using var table = new StringWriter();
-        if (!NodeAddress.TryParse(Path.GetFullPath(socketPath), out var node)
-            || await new NodeClient(node, table, failure).RunAsync("node", "show", ["-o", "json"]) != PbmStatus.Success)
-        {
-            failure.WriteLine($"{Prefix}cannot list the nodes through {socketPath}");
-            return ExitStatus.StartFailed;
-        }
-
-        progress.WriteLine("The running node is of a release without --dry-run, so only the versions were compared.");
-        var rows = JsonNode.Parse(table.ToString())!.AsArray().ToLookup(row => $"{row!["status"]}" == "up");
-        foreach (var row in rows[true])
-        {
-            var step = $"{row!["version"]}" == VersionInfo.Product ? ClusterUpgrade.Current : ClusterUpgrade.Pending;
-            progress.WriteLine($"{row["name"]}{step}");
-        }
-
-        if (!rows[false].Any())
-            return ExitStatus.Success;
-        failure.WriteLine($"{Prefix}not reachable: {string.Join(", ", rows[false].Select(row => row!["name"]))}");
-        return ExitStatus.StartFailed;
     }
 }

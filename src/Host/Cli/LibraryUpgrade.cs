@@ -1,4 +1,3 @@
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Common;
 using HaActors.Host.Upgrade;
@@ -9,7 +8,7 @@ namespace HaActors.Host.Cli;
 /// <summary>The local node, as <see cref="LibraryUpgrade"/> uses it.</summary>
 internal interface ILibraryNode
 {
-    /// <summary>Returns null if the node does not respond, or is of a release before 0.10.</summary>
+    /// <summary>Returns null if the node does not respond.</summary>
     Task<LibraryState?> ReviewAsync();
 
     /// <summary>Returns null on success, otherwise the error message.</summary>
@@ -40,7 +39,7 @@ internal sealed class LibraryUpgrade(ILibraryNode node, TimeProvider time, Rando
             // An upgrade also counts if only the return of the VIPs has failed.
             if (failure is null || state is { IsOutdated: false })
                 return Finish(state, failure);
-            if (failure.Contains(PbmConnection.OwnerOnly) || (state?.IsBlocked ?? NamesLastingFault(failure)))
+            if (failure.Contains(PbmConnection.OwnerOnly) || state is { IsBlocked: true })
                 return Fail(failure, ExitStatus.BadConfiguration);
             if (failure.Contains(NodePause.RivalSuffix) || failure.Contains(UpgradeAgent.Busy))
                 lastRival = time.GetTimestamp();
@@ -56,13 +55,6 @@ internal sealed class LibraryUpgrade(ILibraryNode node, TimeProvider time, Rando
         output.WriteLine("The node and its current worker use no replaced library.");
         return Finish(state, failure: null);
     }
-
-    /// <summary>A node of 0.8 or 0.9 has no review, so only its message shows that the configuration or installation is at fault.</summary>
-    private static bool NamesLastingFault(string failure) =>
-        !failure.Contains(UpgradeTrial.OtherFormatPrefix, StringComparison.Ordinal)
-        && !failure.Contains(RejoiningException.Unavailable, StringComparison.Ordinal)
-        && (failure.Contains("which failed: nothing was changed:", StringComparison.Ordinal)
-            || failure.Contains(" cannot take over (exit status ", StringComparison.Ordinal));
 
     private int Finish(LibraryState? state, string? failure)
     {

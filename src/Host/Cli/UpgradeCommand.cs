@@ -9,10 +9,6 @@ namespace HaActors.Host.Cli;
 /// <summary><c>haactors upgrade</c>: asks the running node to become this program, and waits for the result.</summary>
 internal static class UpgradeCommand
 {
-    /// <summary>The failure if the node closes the connection, because it does not know the request for a cluster.</summary>
-    public const string UnknownToNode =
-        "the running node is of a release without --all. Upgrade the nodes one by one (Rolling restart in docs/operations/upgrade.md)";
-
     // The limit between two lines of progress. It is longer than the upgrade of one node.
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(10);
 
@@ -89,7 +85,7 @@ internal static class UpgradeCommand
         {
             using var node = new FrameStream(socket);
             await node.WriteAsync(request, timeout.Token);
-            return await ShowAnswersAsync(node, request, output, errors, timeout);
+            return await ShowAnswersAsync(node, output, errors, timeout);
         }
         catch (OperationCanceledException)
         {
@@ -101,12 +97,10 @@ internal static class UpgradeCommand
         }
     }
 
-    private static async Task<int> ShowAnswersAsync(
-        FrameStream node, UpgradeNode request, TextWriter output, TextWriter errors, CancellationTokenSource timeout)
+    private static async Task<int> ShowAnswersAsync(FrameStream node, TextWriter output, TextWriter errors, CancellationTokenSource timeout)
     {
-        var failure = request is UpgradeCluster
-            ? UnknownToNode
-            : "the running node is of a release that cannot be upgraded in place. Restart it: systemctl restart haactors";
+        // An unsupported release closes the connection if it does not know the request.
+        var failure = NodeHandoff.DescribeTooOld("the running node");
         while (await node.ReadAsync(FrameStream.MaxResponseBytes, timeout.Token) is Answer answer)
         {
             if (answer.Kind != AnswerKind.Output)

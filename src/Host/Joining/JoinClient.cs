@@ -43,10 +43,7 @@ internal sealed class JoinClient(Socket socket) : IDisposable
 
         var reply = await ExchangeAsync(_stream.WriteAsync(token.Secret, _timeout.Token).AsTask());
         if (reply is { Offer: not null } or { Requirements.KeepsToken: false })
-        {
-            throw new RevisionException(
-                $"{inviter} runs {UnsupportedReleases.Name}, which this release cannot join; first {UnsupportedReleases.Remedy}");
-        }
+            throw CreateTooOldError();
 
         return reply.Requirements ?? throw new RevisionException($"{reply.Error}");
     }
@@ -60,6 +57,9 @@ internal sealed class JoinClient(Socket socket) : IDisposable
         var reply = await ExchangeAsync(JoinProtocol.WriteAsync(_stream, request, _timeout.Token));
         return reply is { Offer: { } offer, Key: { } key } ? (offer, key) : throw new RevisionException($"{reply.Error}");
     }
+
+    public RevisionException CreateTooOldError() =>
+        new($"{socket.RemoteEndPoint} runs {UnsupportedReleases.Name}, which this release cannot join; first {UnsupportedReleases.Remedy}");
 
     /// <summary>Uses up the token, and returns the offer with the committed history.</summary>
     public async Task<JoinOffer> ConfirmAsync()

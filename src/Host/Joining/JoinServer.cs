@@ -28,9 +28,6 @@ internal sealed class JoinServer(IInvitingNode node, TimeProvider time)
 {
     private const string InvalidToken = "the token is wrong, used or expired, or was revoked";
 
-    // A client of release 0.4 shows this, because it does not know the requirements.
-    private const string ClientTooOld = "the cluster runs a later release; install it on this machine first";
-
     private static readonly JoinReply Refusal = new($"{InvalidToken}; run haactors invite again");
 
     public Invitations Invitations { get; } = new(time);
@@ -70,7 +67,7 @@ internal sealed class JoinServer(IInvitingNode node, TimeProvider time)
 
     private async Task<JoinReply> AdmitAsync(Stream stream, IPAddress client, byte[] secret, CancellationToken timeout)
     {
-        await JoinProtocol.WriteAsync(stream, new JoinReply(ClientTooOld, Requirements: node.ListRequirements()), timeout);
+        await JoinProtocol.WriteAsync(stream, new JoinReply(Requirements: node.ListRequirements()), timeout);
         var request = await JoinProtocol.ReadAsync<JoinRequest>(stream, JoinProtocol.MaxRequestBytes, timeout);
         using var probe = await JoinProtocol.ConnectAsync(new IPEndPoint(client, request.Port), "the inviting node");
         var offer = node.CreateOffer(client);

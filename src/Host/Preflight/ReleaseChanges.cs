@@ -7,11 +7,8 @@ namespace HaActors.Host.Preflight;
 /// <param name="previous">The release before it.</param>
 internal abstract class ReleaseChanges(string previous, ConfigResult read)
 {
-    /// <summary>The oldest release from which a cluster can upgrade to this one.</summary>
-    public const string Oldest = "0.10";
-
     /// <summary>The values of <c>check --since</c>, including those that earlier releases accepted.</summary>
-    public static readonly string[] Releases = ["0.3", "0.4", "0.5", "0.6", "0.7", "0.8", "0.9", Oldest, "0.11", "0.12"];
+    public static readonly string[] Releases = ["0.3", "0.4", "0.5", "0.6", "0.7", "0.8", "0.9", "0.10", "0.11", "0.12"];
 
     private const int MaxSubjects = 3;
 
@@ -21,11 +18,9 @@ internal abstract class ReleaseChanges(string previous, ConfigResult read)
 
     private string Previous => previous;
 
-    public static bool IsTooOld(string release) => Version.Parse(release) < Version.Parse(Oldest);
-
     /// <summary>Returns one line for each later change that applies, with the first sites, backends or VIPs that it affects.</summary>
     public static IEnumerable<string> DescribeSince(string since, ConfigResult read) =>
-        from release in new ReleaseChanges[] { new ChangesSince010(read), new ChangesSince011(read), new ChangesSince012(read) }
+        from release in new ReleaseChanges[] { new ChangesSince012(read) }
         where Version.Parse(release.Previous) >= Version.Parse(since)
         from change in release.ListChanges()
         let subjects = change.Subjects.Distinct().ToList()

@@ -29,8 +29,8 @@ internal static partial class RouteWarnings
         where vip.Notify.Restore.IsEmpty
         let commands = FindRouteCommands(vip).Replace(@"\", @"\\").Replace("\"", "\\\"")
         where commands.Length > 0
-        select $"ha.vips.{vip.Name}.notify-master adds routes, which may stay lost after another program removes the VIP. When all nodes "
-            + $"run release 0.10, add: ha.vips.{vip.Name}.notify-restore = [\"/bin/sh\", \"-c\", \"{commands}\"]";
+        select $"ha.vips.{vip.Name}.notify-master adds routes, which may stay lost after another program removes the VIP. "
+            + $"Add: ha.vips.{vip.Name}.notify-restore = [\"/bin/sh\", \"-c\", \"{commands}\"]";
 
     private static string FindRouteCommands(VipSettings vip) => vip.Notify.Master is ["/bin/sh", "-c", var script, ..]
         ? string.Join("; ", ImportedRoute().Matches(script).Select(match => match.Value))

@@ -6,7 +6,7 @@ namespace HaActors.Host.Revisions;
 
 /// <summary>A configuration that was applied to the cluster. Property names are JSON keys on disk and on the wire.</summary>
 /// <param name="Stamp">
-/// Milliseconds since 1970, and always greater than the stamps of its ancestors. Only nodes of release 0.2 order revisions by it.
+/// Milliseconds since 1970, and always greater than the stamps of its ancestors.
 /// </param>
 /// <param name="Bundle">The id of its <see cref="ConfigBundle"/>. Empty if every node uses its own file.</param>
 internal sealed record Revision(int Number, long Stamp, string Bundle, string Node, string Issuer, string Comment)
@@ -53,7 +53,7 @@ internal sealed record Revision(int Number, long Stamp, string Bundle, string No
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TextId { get; init; }
 
-    /// <summary>True if <c>config apply</c> has changed only files. Release 0.6 drops it.</summary>
+    /// <summary>True if <c>config apply</c> has changed only files.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDeployment { get; init; }
 

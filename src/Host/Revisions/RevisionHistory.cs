@@ -8,7 +8,6 @@ namespace HaActors.Host.Revisions;
 /// </summary>
 internal sealed record RevisionHistory(int Format, ImmutableArray<Revision> Revisions)
 {
-    /// <summary>Release 0.2 reads the same format, and drops the properties that it does not know. See <see cref="Migrate"/>.</summary>
     public const int CurrentFormat = 1;
 
     // These limits keep a history within one cluster message. A node that misses more than MaxLineage revisions is reported as a fork.
@@ -89,23 +88,16 @@ internal sealed record RevisionHistory(int Format, ImmutableArray<Revision> Revi
         return this with { Forks = [.. open.Where(fork => !ancestors.Contains(fork.Head.Id)).Take(MaxForks)] };
     }
 
-    /// <summary>Adds the ancestry to a history that release 0.2 has stored or sent. Such a history is a straight line.</summary>
-    /// <param name="known">Supplies the cluster, the nodes and the pruned ancestors, if this history continues it.</param>
-    public RevisionHistory Migrate(RevisionHistory known)
+    /// <summary>Adds the ancestry to a history that release 0.2 has stored. Such a history is a straight line.</summary>
+    public RevisionHistory Migrate()
     {
         if (!Lineage.IsEmpty || Revisions.IsEmpty)
             return this;
 
-        var ids = Revisions.Select(revision => revision.Id).ToList();
-        var start = ids.Contains(known.Head.Id) ? known : Empty;
         var linked = new List<Revision>();
         foreach (var revision in Revisions)
-        {
-            var stored = start.Revisions.FirstOrDefault(each => each.Id == revision.Id);
-            linked.Add(stored ?? Link(linked.LastOrDefault(Revision.OwnFiles), revision));
-        }
-
-        return start with { Revisions = [.. linked], Lineage = [.. start.Lineage.Except(ids).Concat(ids).TakeLast(MaxLineage)] };
+            linked.Add(Link(linked.LastOrDefault(Revision.OwnFiles), revision));
+        return Empty with { Revisions = [.. linked], Lineage = [.. Revisions.Select(revision => revision.Id)] };
     }
 
     // A list that changes hourly fills the lineage in six weeks. A node that was stopped for that long has not forked.

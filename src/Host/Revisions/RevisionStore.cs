@@ -218,7 +218,7 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
     {
         var history = Read(HistoryFile) is { } json ? RevisionJson.Decode<RevisionHistory>(json, HistoryFile) : RevisionHistory.Empty;
         return history.Format == RevisionHistory.CurrentFormat
-            ? history.Migrate(RevisionHistory.Empty)
+            ? history.Migrate()
             : throw RevisionJson.CreateUnreadableError(HistoryFile);
     }
 

@@ -8,10 +8,9 @@ namespace HaActors.Host.State;
 /// <param name="Removals">The nodes that the sender's cluster has removed.</param>
 internal sealed record Introduction(string Node, ImmutableArray<Removal> Removals, bool IsRetired)
 {
-    /// <summary>Null from release 0.5.</summary>
     public NameClaim? Claim { get; init; }
 
-    /// <summary>The reachable members of the sender's cluster. Empty from release 0.5.</summary>
+    /// <summary>The reachable members of the sender's cluster.</summary>
     public IReadOnlyList<KnownMember> Running { get; init; } = [];
 }
 

@@ -15,7 +15,6 @@ namespace HaActors.Host.State;
 internal sealed record MemberList(
     int Version, string Cluster, ImmutableArray<string> Seeds, ImmutableArray<KnownMember> Members, ImmutableArray<string> Removed)
 {
-    /// <summary>Release 0.4 reads the same format, and drops the properties that it does not know.</summary>
     public const int CurrentVersion = 1;
 
     public const string RetirementNotice = "this node was removed from its cluster by haactors leave or node forget, and serves nothing. "

@@ -86,10 +86,19 @@ internal sealed record NodeHandoff
     public static NodeHandoff Parse(byte[] json) => JsonSerializer.Deserialize(json, HandoffJson.Default.NodeHandoff)!;
 
     public static string DescribeTooOld(string program) =>
-        $"{program} is of {UnsupportedReleases.Name}, with which this release cannot switch in place; {UnsupportedReleases.Remedy}";
+        $"{program} is of {UnsupportedReleases.Name}, with which this release cannot switch in place; first {UnsupportedReleases.Remedy}";
 
-    /// <summary>Returns why this program cannot take over, or null. The trial misses it if the node's program is deleted.</summary>
-    public string? FindObstacle() => Retained is null ? DescribeTooOld("the running node") : null;
+    /// <summary>Returns why this program cannot take over, or null. The trial sees neither old workers nor a deleted program.</summary>
+    public string? FindObstacle()
+    {
+        var outdated = ProxyHandoff.FromJson(Proxy).Workers.Where(worker => !worker.PlacesUsers).ToList();
+        if (Retained is null || outdated.Exists(worker => !worker.IsRetired))
+            return DescribeTooOld("the running node");
+        return outdated.Count == 0
+            ? null
+            : $"the old worker {outdated[0].Id} is of {UnsupportedReleases.Name}, which this release cannot keep; wait until haactors "
+                + "status no longer lists it, or end its connections with haactors lb kill";
+    }
 
     /// <summary>Executes a program and passes this handoff to it. Returns only if it is cancelled.</summary>
     public void PassTo(string[] command, Func<bool> isCancelled) => ProgramSwitch.Execute(

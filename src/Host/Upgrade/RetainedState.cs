@@ -17,7 +17,6 @@ namespace HaActors.Host.Upgrade;
 /// <param name="Discovered">Likewise.</param>
 internal sealed record RetainedState(string Health, ResolvedName[] Names, byte[] Templates, byte[] Discovered, SharedTicketKey[] TicketKeys)
 {
-    /// <summary>Null if the previous program is older than 0.11.</summary>
     public ReplicaFreshness[]? Replicas { get; init; }
 
     public static RetainedState Capture(NodeServices services, HostNames names) => new(

@@ -20,7 +20,7 @@ internal sealed class PlacementState(WorkerSet workers)
 
     /// <inheritdoc cref="IDataPlane.CountMisplacedAsync"/>
     public Task<int> CountAsync(PlacementOrder order) =>
-        SumAsync(worker => worker.PlacesUsers ? worker.CallOr(0, new WorkerRequest.CountMisplaced(order)) : 0);
+        SumAsync(worker => worker.CallOr(0, new WorkerRequest.CountMisplaced(order)));
 
     public void Replay(WorkerProcess worker)
     {
@@ -41,7 +41,7 @@ internal sealed class PlacementState(WorkerSet workers)
     // A worker that cannot close its misplaced sessions is ended, which closes them.
     private static int Send(WorkerProcess worker, PlacementOrder? order)
     {
-        var closed = worker.PlacesUsers ? worker.CallOr(-1, new WorkerRequest.SetPlacement(order)) : 0;
+        var closed = worker.CallOr(-1, new WorkerRequest.SetPlacement(order));
         if (closed < 0)
             worker.Kill("did not accept the placement of mail users");
         return Math.Max(closed, 0);

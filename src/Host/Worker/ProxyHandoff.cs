@@ -25,7 +25,7 @@ public sealed partial record ProxyHandoff(
     /// <summary>The endpoints with HTTP/3.</summary>
     public ImmutableArray<HeldQuicEndpoint>? Quic { get; init; }
 
-    /// <summary>The lists and maps that scripts have changed. Null before release 0.11.</summary>
+    /// <summary>The lists and maps that scripts have changed.</summary>
     public ImmutableArray<HeldList>? Lists { get; init; }
 
     /// <summary>The descriptors that must stay open.</summary>
@@ -56,10 +56,10 @@ public sealed record HeldWorker(int Id, int Generation, bool IsRetired, int Outp
 
     public bool HasTransparentSockets { get; init; }
 
-    /// <summary>False for a worker of a release before 0.10, which does not know that request.</summary>
+    /// <summary>Always true. After going back, release 0.12 would otherwise leave the idle streams of this worker open.</summary>
     public bool ClosesIdleStreams { get; init; }
 
-    /// <summary>False for a worker of release 0.11 or earlier, which does not know the requests about mail users.</summary>
+    /// <summary>False for a worker of a release before 0.12, which prevents the upgrade.</summary>
     public bool PlacesUsers { get; init; }
 
     /// <inheritdoc cref="WorkerProcess.Deadline"/>

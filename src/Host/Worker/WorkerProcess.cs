@@ -50,12 +50,6 @@ internal sealed partial class WorkerProcess : IDisposable
     /// <summary>Whether it can bind to a client's address.</summary>
     public bool HasTransparentSockets { get; private init; }
 
-    /// <inheritdoc cref="HeldWorker.ClosesIdleStreams"/>
-    public bool ClosesIdleStreams { get; private init; } = true;
-
-    /// <inheritdoc cref="HeldWorker.PlacesUsers"/>
-    public bool PlacesUsers { get; private init; } = true;
-
     /// <summary>The <see cref="Environment.TickCount64"/> at which an old worker is stopped despite its sessions; null for never.</summary>
     public long? Deadline { get; set; }
 
@@ -111,8 +105,6 @@ internal sealed partial class WorkerProcess : IDisposable
             IsRetired = held.IsRetired,
             Build = held.Build,
             HasTransparentSockets = held.HasTransparentSockets,
-            ClosesIdleStreams = held.ClosesIdleStreams,
-            PlacesUsers = held.PlacesUsers,
             Deadline = held.Deadline,
         };
 
@@ -149,8 +141,8 @@ internal sealed partial class WorkerProcess : IDisposable
     {
         Build = Build,
         HasTransparentSockets = HasTransparentSockets,
-        ClosesIdleStreams = ClosesIdleStreams,
-        PlacesUsers = PlacesUsers,
+        ClosesIdleStreams = true,
+        PlacesUsers = true,
         Deadline = Deadline,
     };
 

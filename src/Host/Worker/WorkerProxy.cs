@@ -184,7 +184,7 @@ public sealed class WorkerProxy : IDataPlane, IListAccess
     }
 
     public Task CloseIdleStreamsAsync() =>
-        AskAllAsync(worker => worker.ClosesIdleStreams && worker.CallOr(false, new WorkerRequest.CloseIdleStreams()));
+        AskAllAsync(worker => worker.CallOr(false, new WorkerRequest.CloseIdleStreams()));
 
     public Task<int> SetPlacementAsync(PlacementOrder? order) => _control.RunAsync(() => _proxy.Placement.SetAsync(order)).Unwrap();
 

@@ -22,7 +22,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
     // Precedes the coding in a request. A worker that omits it is too old to read the reply.
     private const char CodingMark = '+';
 
-    // Stands in a request's field for PHP, where a node of 0.11 or earlier reads it as "off".
+    // Stands in a request's field for PHP.
     private const string MissingFolderMark = "missing";
 
     /// <summary>True to get <see cref="FoundFile.MissingDepth"/>. Has no effect in a folder that runs PHP.</summary>
@@ -188,7 +188,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
     private bool IsInternal(PathWalk walk, PathEntry root, PathEntry entry) =>
         InternalFolders.Find(walk, root, Folder)?.Contain(entry) == true;
 
-    // A node that has gone back to release 0.9 accepts only twelve fields, and 0.8 only ten.
+    // Fields at the end are left out if they are empty, as in release 0.12.
     private string[] ListLaterFields()
     {
         string[] pages = [Folder.PageExtension, Folder.NotFoundPage];

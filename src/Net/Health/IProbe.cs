@@ -174,7 +174,7 @@ public readonly record struct ProbeResult(ProbeCode Code, string Detail, TimeSpa
     /// <summary>The prefix of the detail when a probe succeeded but found something that will need attention.</summary>
     public const string WarningPrefix = "warning: ";
 
-    /// <summary>Precedes the name of a failover manager in the detail. Peers of release 0.5 read it.</summary>
+    /// <summary>Precedes the name of a failover manager in the detail.</summary>
     public const string ConfirmedBy = "confirmed by ";
 
     /// <summary>Set if the server passed as the primary of a database that must have only one.</summary>

@@ -39,7 +39,7 @@ public sealed record FailureShare(int Percent, int Status)
     /// <summary>For how long clients had been failing when the problem was raised.</summary>
     public int LeadSeconds { get; init; }
 
-    /// <summary>Null in mode tcp, and before release 0.8.</summary>
+    /// <summary>Null in mode tcp.</summary>
     public FailurePeriod? Period { get; init; }
 }
 

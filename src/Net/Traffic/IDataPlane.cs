@@ -152,7 +152,7 @@ public sealed record DataPlaneCounters(
     [Counter(CounterKind.Setting)]
     public int Descriptors { get; init; }
 
-    /// <summary>The number of event loops. 0 from release 0.10 and earlier.</summary>
+    /// <summary>The number of event loops.</summary>
     [Counter(CounterKind.Setting)]
     public int Loops { get; init; }
 
@@ -175,7 +175,7 @@ public sealed record DataPlaneCounters(
     /// <summary>The HTTP/2 connections that the proxy has closed for protocol violations since startup, grouped by reason.</summary>
     public ImmutableArray<ViolationReport> Http2Violations { get; init; } = [];
 
-    /// <summary>The paths of the folders whose listing is overdue. Null if there are none, and from release 0.10 and earlier.</summary>
+    /// <summary>The paths of the folders whose listing is overdue. Null if there are none.</summary>
     public ImmutableArray<string>? OverdueListings { get; init; }
 }
 

@@ -33,7 +33,7 @@ public readonly record struct GatewayProbe(GatewayProbeKind Kind, WireAddress Vi
     private const int OriginOffset = VipOffset + WireAddress.V6Size;
     private const int DatagramSize = OriginOffset + WireAddress.V6Size;
 
-    /// <summary>The sender's own address, which a gateway's NAT leaves unchanged. Release 0.4 sends only the source.</summary>
+    /// <summary>The sender's own address, which a gateway's NAT leaves unchanged.</summary>
     public WireAddress Origin { get; init; } = Source;
 
     /// <summary>Reads a frame; false if it is not a probe, or is a copy that a node has relayed.</summary>

@@ -7,7 +7,7 @@ namespace HaActors.Proxy.Broker;
 
 /// <summary>
 /// Collects the requests that one iteration of a loop has for a folder or socket, and sends them to the broker as one message. Whatever
-/// gets no result is repeated as a single request, which covers a lost message, a slow disk and a node of release 0.8. The object and its
+/// gets no result is repeated as a single request, which covers a lost message and a slow disk. The object and its
 /// channel are reused. Used only on the loop's thread.
 /// </summary>
 internal abstract class BrokerBatch(EventLoop loop, BrokerClient broker, BrokerRequest kind) : WheelTimer, IEventHandler, IBatchedOutput

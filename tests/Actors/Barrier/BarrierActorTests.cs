@@ -11,8 +11,8 @@ namespace HaActors.Actors.Tests.Barrier;
 public sealed class BarrierActorTests : VirtualTimeTest
 {
     private static readonly ClusterSnapshot Pair = Snapshots.Of(2)
-        .Reporting("h1", report => report with { HasBarrier = true, IntentDigest = 0 })
-        .Reporting("h2", report => report with { HasBarrier = true, IntentDigest = 0 });
+        .Reporting("h1", report => report with { IntentDigest = 0 })
+        .Reporting("h2", report => report with { IntentDigest = 0 });
 
     private readonly IActorRef _barrier;
 
@@ -69,10 +69,6 @@ public sealed class BarrierActorTests : VirtualTimeTest
 
         Assert.Equal("h2", Assert.Single(RunSteps()!.Unconfirmed));
     }
-
-    [Fact]
-    public void Peer_of_release_0_6_is_not_awaited_and_its_counts_may_lag() => Assert.True(
-        Begin(Pair.Reporting("h2", report => report with { HasBarrier = false })) is { MayLag: true, Unconfirmed: [] });
 
     [Fact]
     public void Unreachable_peer_is_not_awaited() => Assert.NotNull(Begin(Pair.With("h2", node => node with { Reachable = false })));

@@ -129,22 +129,6 @@ public sealed class AddressCommandTests
         Assert.Empty(OrphanedCommands.Find(_settings, _intent));
     }
 
-    [Fact]
-    public void Node_of_release_0_4_gets_an_entry_for_each_site_until_it_is_upgraded()
-    {
-        var mixed = Snapshots.Of(2).Reporting("h2", report => report with { Release = "0.4.0" });
-        Configure("a");
-        Run(new IntentCommands(_settings, mixed).DrainAddress(new("10.0.0.21", true)));
-        Assert.Equal(AdminState.Drain, _intent.Overrides.StateOf("a", SampleSites.First));
-
-        Configure("ab");
-        _intent = _intent.Merge(new AddressMigration(_settings, _intent).Expand());
-        Assert.Equal(AdminState.Drain, _intent.Overrides.StateOf("b", SampleSites.First));
-
-        Compact();
-        Assert.Equal(("a1 b1", "address-state 10.0.0.21 = drain"), (In(AdminState.Drain), Stored()));
-    }
-
     private void Configure(string sites) =>
         _settings = SampleSites.Settings with { Backends = SampleSites.Settings.Backends.RemoveAll(each => !sites.Contains(each.Name)) };
 

@@ -66,7 +66,7 @@ public sealed class PlanningPolicyTests
     {
         var snapshot =
             Snapshots.Of(3, Plan).Owning("h1", "v1", "v2").Owning("h2").Reporting("h2", report => report with { Drained = stopping });
-        Assert.Equal(owner, InputFrom(snapshot, moving: true).Owners["v2"]);
+        Assert.Equal(owner, InputFrom(snapshot.WithOrderedMoves(), moving: true).Owners["v2"]);
     }
 
     [Fact]

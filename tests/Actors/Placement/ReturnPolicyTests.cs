@@ -76,13 +76,6 @@ public sealed class ReturnPolicyTests
     }
 
     [Fact]
-    public void Node_does_not_wait_for_a_decision_of_release_06()
-    {
-        Assert.False((Returned with { Plan = Before with { HasTerms = false } }).HasUnplannedOwner("v1"));
-        Assert.False(Returned.Reporting("h1", report => report with { Connections = null }).HasUnplannedOwner("v1"));
-    }
-
-    [Fact]
     public void Reason_does_not_cite_a_released_pin()
     {
         var input = PlannerInputs.Of(2, 1);

@@ -100,6 +100,7 @@ public sealed class VipSupervisorTests : VirtualTimeTest
         var snapshot = Snapshots.Of(2, plan with { Rankings = plan.Rankings.Add("v2", plan.Rankings["v1"]) })
             .Owning("h1")
             .Owning("h2", "v1", "v2")
+            .WithOrderedMoves()
             .With(HealthReportOf("h2", "up"));
         var supervisor = Start(VipSupervisor.Props(
             Samples.Settings("h1", [requiresBackend, other]),
@@ -126,7 +127,7 @@ public sealed class VipSupervisorTests : VirtualTimeTest
             Samples.Settings("h1", [vip]), Services.Vips, Timings with { HandoverTimeout = TimeSpan.FromMilliseconds(50) }));
 
         supervisor.Tell(TrafficMessages.ListenersPending.Instance);
-        supervisor.Tell(Snapshots.Of(2, PlanFor("v1", "h1", "h2")).Owning("h1").Owning("h2", "v1"));
+        supervisor.Tell(Snapshots.Of(2, PlanFor("v1", "h1", "h2")).Owning("h1").Owning("h2", "v1").WithOrderedMoves());
         Advance(Timings.FirstCheckTimeout);
         Assert.Equal("h2", Lan.Owners["v1"]);
 

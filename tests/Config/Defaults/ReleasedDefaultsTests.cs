@@ -9,16 +9,14 @@ namespace HaActors.Config.Tests.Defaults;
 /// <summary>
 /// Pins the defaults of each release: those of reference.conf, the keys that sites and services generate, and their
 /// <see cref="ResolvedSettings"/>. A default may change only if a later release's part of the changelog names its key.
-/// A record is deleted when the release after it leaves the changelog.
+/// A record is deleted when upgrades no longer start from its release.
 /// </summary>
 public sealed class ReleasedDefaultsTests
 {
     private const string Separator = " = ";
 
     [Theory]
-    [InlineData("0.9")]
-    [InlineData("0.10")]
-    [InlineData("0.11")]
+    [InlineData("0.12")]
     public void Default_changes_only_with_an_upgrade_step(string release)
     {
         var record = PathOf($"{release}.txt");

@@ -1,6 +1,4 @@
 using System.CommandLine;
-using System.Net;
-using System.Net.Sockets;
 using HaActors.Host.Backup;
 using HaActors.Host.Cli;
 using HaActors.Host.Common;
@@ -141,19 +139,7 @@ public sealed class BackupTests : CommandTest
     }
 
     [Fact]
-    public void Restore_is_refused_while_the_node_runs()
-    {
-        using var clusterPort = new TcpListener(IPAddress.Loopback, 0);
-        clusterPort.Start();
-        File.AppendAllText(_config, $"ha.cluster.port = {((IPEndPoint)clusterPort.LocalEndpoint).Port}");
-        Backup(_archive);
-
-        Restore(ExitStatus.OutputFailed, "--force");
-        Assert.Contains("Stop the node", Errors.ToString());
-    }
-
-    [Fact]
-    public void Restore_is_refused_while_a_node_with_a_closed_cluster_port_uses_the_state_folder()
+    public void Restore_is_refused_while_a_node_uses_the_state_folder()
     {
         Backup(_archive);
         using var state = new StoredState(_state, new NodeProblems(TimeProvider.System), NullLogger.Instance);

@@ -1,4 +1,3 @@
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Cli;
 using HaActors.Host.Upgrade;
@@ -53,10 +52,6 @@ public sealed class LibraryUpgradeTests : ILibraryNode
 
     [Theory]
     [InlineData("haactors: " + PbmConnection.OwnerOnly, 1)]
-    [InlineData("the configuration must be reloaded first, which failed: nothing was changed:\nakka: changing it requires a restart", 1)]
-    [InlineData("/opt/haactors cannot take over (exit status 3):\nha.nonsense: unknown key", 1)]
-    [InlineData("/opt/haactors cannot take over (exit status 3):\n" + UpgradeTrial.OtherFormatPrefix + "1", 3)]
-    [InlineData("the configuration must be reloaded first, which failed: nothing was changed:\n" + RejoiningException.Unavailable, 3)]
     [InlineData("cannot reach a node at /run/haactors/pbm.sock", 3)]
     [InlineData(Spread, 3)]
     public async Task Message_decides_the_status_for_a_node_without_a_review(string refusal, int status)

@@ -72,7 +72,10 @@ public sealed class EditCommandTests : CommandTest
         public string? Applied { get; private set; }
 
         public override async Task<Answer> PreviewAsync(string draft) =>
-            new(Preview, Final: true, await File.ReadAllTextAsync(draft) == "invalid" ? AnswerKind.Failed : AnswerKind.Output);
+            new(Preview, Final: true, await File.ReadAllTextAsync(draft) == "invalid" ? AnswerKind.Failed : AnswerKind.Output)
+            {
+                IsUnchanged = Preview == CommandResult.NoChange.Text,
+            };
 
         public override async Task<Answer> ApplyAsync(string draft)
         {

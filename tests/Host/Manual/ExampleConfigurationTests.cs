@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Text.RegularExpressions;
+using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Host.Cli;
 using HaActors.Net.Certificates;
@@ -36,17 +37,13 @@ public sealed partial class ExampleConfigurationTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Pages))]
-    [InlineData("tests/Host/Manual/Releases/0.3.md")]
-    [InlineData("tests/Host/Manual/Releases/0.4.md")]
-    [InlineData("tests/Host/Manual/Releases/0.5.md")]
-    [InlineData("tests/Host/Manual/Releases/0.6.md")]
-    [InlineData("tests/Host/Manual/Releases/0.7.md")]
-    [InlineData("tests/Host/Manual/Releases/0.8.md")]
-    [InlineData("tests/Host/Manual/Releases/0.9.md")]
-    [InlineData("tests/Host/Manual/Releases/0.10.md")]
-    [InlineData("tests/Host/Manual/Releases/0.11.md")]
     public void Every_example_is_valid(string page) =>
         Assert.All(ManualPages.Blocks(page, "hocon"), example => Assert.True(Check(example, out var errors), errors));
+
+    [Fact]
+    public void Examples_of_the_previous_release_still_start_a_node_that_has_run_with_them() => Assert.All(
+        ManualPages.Blocks("tests/Host/Manual/Releases/0.12.md", "hocon"),
+        example => Assert.Empty(new HaConfigReader(Machine, "lb1").WithUndecided().ReadFile(WriteFiles(example), 1).Errors));
 
     [Theory]
     [InlineData("ha.frontends.www.max-conn = 5", "max-conn")]
@@ -73,15 +70,20 @@ public sealed partial class ExampleConfigurationTests : IDisposable
 
     private bool Check(string example, out string errors)
     {
+        using var output = new StringWriter();
+        var status = CheckCommand.Run(WriteFiles(example), Machine, output, output);
+        errors = output.ToString();
+        return status == 0;
+    }
+
+    /// <summary>Returns the path of the main file.</summary>
+    private string WriteFiles(string example)
+    {
         var certificate = _ca.Issue("example.com", "10.77.0.11");
         File.WriteAllText(Path.Combine(_ca.Folder, "internal-ca.key"), InternalRoot.Generate(DateTime.UtcNow));
         var variable = example.Contains("${API_KEY}", StringComparison.Ordinal) ? "API_KEY = example\n" : "";
         Write("prelude.conf", variable + PreludeOf(example));
-        var file = Write("example.conf", "include \"prelude.conf\"\n" + (RootKey().IsMatch(example) ? example : $"ha {{\n{example}\n}}"));
-        using var output = new StringWriter();
-        var status = CheckCommand.Run(file, Machine, output, output);
-        errors = output.ToString();
-        return status == 0;
+        return Write("example.conf", "include \"prelude.conf\"\n" + (RootKey().IsMatch(example) ? example : $"ha {{\n{example}\n}}"));
 
         string Write(string name, string text)
         {

@@ -17,7 +17,7 @@ public sealed class RouteWarningsTests
     {
         var master = $"""ha.vips.a.notify-master = ["/bin/sh", "-c", "{Routes}; {Rule}; exec \"$@\"", sh, "/usr/local/bin/start"]""";
 
-        var line = Assert.Single(RouteWarnings.Find(Read(master))).Split("add: ")[1];
+        var line = Assert.Single(RouteWarnings.Find(Read(master))).Split("Add: ")[1];
 
         var repaired = Read($"{master}\n{line}");
         Assert.Equal(["/bin/sh", "-c", Routes], repaired.Vips[0].Notify.Restore.ToArray());

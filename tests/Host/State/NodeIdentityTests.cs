@@ -115,17 +115,6 @@ public sealed class NodeIdentityTests : CommandTest
         Assert.Null(copy.Displacement);
     }
 
-    [Fact]
-    public async Task Copy_does_not_start_beside_an_original_of_release_0_5()
-    {
-        var copy = Start("staging", 10, Files.Folder);
-        var network = new Peer(_ => [.. """{"introduction":{"node":"lb1","removals":[],"isRetired":false}}"""u8]);
-
-        await network.IntroduceAsync(copy, new ClusterNode(Lb1.Name, Lb1.Endpoint));
-
-        Assert.NotNull(copy.Displacement);
-    }
-
     private static Task<bool> IntroduceAsync(MemberRoster from, MemberRoster to, string endpoint) =>
         new Peer(request => RevisionJson.Encode(Introductions.Respond(to, request)))
             .IntroduceAsync(from, new ClusterNode(endpoint, endpoint));

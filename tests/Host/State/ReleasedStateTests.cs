@@ -18,7 +18,7 @@ namespace HaActors.Host.Tests.State;
 
 /// <summary>
 /// The state folder of each release opens whole. Each was written by a node of that release; its keys and certificate were replaced by
-/// placeholders, except the internal root in a bundle, which was made for this test. Release 0.1 stored only bans, in the same format. Add
+/// placeholders, except those in a bundle, which were made for this test. Release 0.1 stored only bans, in the same format. Add
 /// a folder for each release, and never edit one.
 /// </summary>
 public sealed class ReleasedStateTests : IDisposable
@@ -48,6 +48,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.9")]
     [InlineData("0.10")]
     [InlineData("0.11")]
+    [InlineData("0.12")]
     public void Bans_are_kept(string release)
     {
         using var state = Open(release);
@@ -70,6 +71,8 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.9", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint")]
     [InlineData("0.10", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint")]
     [InlineData("0.11", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint")]
+    [InlineData("0.12", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-hold held/a=held",
+        "server-state app/s1=maint", "server-state held/a=maint")]
     public void Operator_commands_and_servers_are_kept(string release, params string[] commands)
     {
         using var state = Open(release);
@@ -94,6 +97,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.9")]
     [InlineData("0.10")]
     [InlineData("0.11")]
+    [InlineData("0.12")]
     public void Acme_account_and_certificate_are_found_for_the_same_configuration(string release)
     {
         using var state = Open(release);
@@ -108,7 +112,7 @@ public sealed class ReleasedStateTests : IDisposable
 
         var certificate = table.Find<AcmeCertificate>(acme.Id)!;
         Assert.Equal(new(_certificate.ExportCertificatePem(), Key), certificate.Pem);
-        // The nodes of 0.4 to 0.11 were stopped before they had replaced the entry of their first order.
+        // The nodes of 0.4 to 0.12 were stopped before they had replaced the entry of their first order.
         Assert.Equal(release is "0.2" or "0.3" ? certificate.Stamp : 0, table.Find<AcmeRenewal>(acme.Id)!.Replaces);
         Assert.Equal(Key, table.Find<AcmeAccount>(acme.AccountId)!.Key);
         Assert.Contains("/my-account/", table.Find<AcmeAccount>(acme.AccountId)!.Url);
@@ -125,6 +129,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.9", "f7b1dffa0085", "6373f3958a88")]
     [InlineData("0.10", "a1723b7c8f8d", "470198366d97")]
     [InlineData("0.11", "565d09d77001", "213d4e23e167")]
+    [InlineData("0.12", "1fb4eff5f7f7", "8fb372ac8a76")]
     public void Revisions_have_an_ancestry_and_load_with_their_files(string release, string first, string second)
     {
         using var state = Open(release);
@@ -153,6 +158,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.9")]
     [InlineData("0.10")]
     [InlineData("0.11")]
+    [InlineData("0.12")]
     public void Members_are_kept(string release)
     {
         using var state = Open(release);
@@ -171,6 +177,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.9")]
     [InlineData("0.10")]
     [InlineData("0.11")]
+    [InlineData("0.12")]
     public void Stale_primaries_are_kept(string release)
     {
         using var state = Open(release);
@@ -187,6 +194,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.9")]
     [InlineData("0.10")]
     [InlineData("0.11")]
+    [InlineData("0.12")]
     public void Served_VIPs_are_kept(string release)
     {
         using var state = Open(release);
@@ -203,6 +211,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.9", 7)]
     [InlineData("0.10", 6)]
     [InlineData("0.11", 6)]
+    [InlineData("0.12", 10)]
     public void Alerts_are_kept_with_their_deliveries_and_silences(string release, int delivered)
     {
         using var state = Open(release);
@@ -222,6 +231,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.9", "5624e14a2391")]
     [InlineData("0.10", "5624e14a2391")]
     [InlineData("0.11", "5624e14a2391")]
+    [InlineData("0.12", "5624e14a2391")]
     public void Root_fingerprint_is_kept(string release, string fingerprint)
     {
         using var state = Open(release);
@@ -237,6 +247,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.9")]
     [InlineData("0.10")]
     [InlineData("0.11")]
+    [InlineData("0.12")]
     public void Node_keeps_its_name_and_the_versions_of_its_files(string release)
     {
         using var state = Open(release);
@@ -257,6 +268,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.9", 1_798_965_135_735, "2 Catalog", "2 Run", "4 Edit", "6 Outage", "2 Warning", "1 Silence")]
     [InlineData("0.10", 1_799_036_804_884, "2 Catalog", "2 Run", "2 Warning", "5 Outage", "4 Edit", "1 Silence")]
     [InlineData("0.11", 1_799_075_951_832, "2 Catalog", "2 Run", "4 Edit", "1 Silence", "2 Warning", "5 Outage")]
+    [InlineData("0.12", 1_799_144_048_548, "2 Catalog", "2 Run", "3 Edit", "4 Warning", "1 Silence", "7 Outage")]
     public void Incidents_are_kept_with_their_kinds_and_sites(string release, long start, params string[] kinds)
     {
         using var state = Open(release);
@@ -274,6 +286,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.9")]
     [InlineData("0.10")]
     [InlineData("0.11")]
+    [InlineData("0.12")]
     public void Original_content_of_an_allow_list_is_kept(string release)
     {
         using var state = Open(release);
@@ -287,6 +300,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.9")]
     [InlineData("0.10")]
     [InlineData("0.11")]
+    [InlineData("0.12")]
     public void Revision_at_which_an_allow_list_was_seen_is_kept(string release)
     {
         using var state = Open(release);
@@ -311,6 +325,7 @@ public sealed class ReleasedStateTests : IDisposable
     [Theory]
     [InlineData("0.10")]
     [InlineData("0.11")]
+    [InlineData("0.12")]
     public void Delivery_to_a_named_target_is_kept(string release)
     {
         using var state = Open(release);
@@ -319,6 +334,18 @@ public sealed class ReleasedStateTests : IDisposable
 
         var alert = Assert.Single(entries, entry => entry.Key == "server 10.93.0.24:8080");
         Assert.Equal("webhook, webhook (team)", string.Join(", ", alert.Accepted));
+    }
+
+    [Theory]
+    [InlineData("0.12")]
+    public void Placement_of_mail_users_is_kept_with_its_rules(string release)
+    {
+        using var state = Open(release);
+
+        var stored = new MailboxFormat().Decode(File.ReadAllBytes($"{_files.Folder}/mailboxes.json"));
+
+        Assert.Equal(["10.93.0.21", "10.93.0.22"], stored.Placement!.Hosts.Select(host => host.Name));
+        Assert.Equal(("example.com", "10.93.0.21"), (stored.Rules!.DefaultDomain, stored.Rules.DefaultServer));
     }
 
     private StoredState Open(string release)

@@ -3,19 +3,15 @@ using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Contract;
 
-/// <summary>Three nodes go from an earlier release to this one and back with <c>haactors upgrade --all</c>, under traffic.</summary>
+/// <summary>Three nodes go from the previous release to this one and back with <c>haactors upgrade --all</c>, under traffic.</summary>
 [Collection(LabCollection.Name)]
 [Trait("Tier", "Release")]
 public sealed class ReleaseRoundTripTests(ITestOutputHelper log)
 {
     [SkippableFact]
-    public Task Cluster_upgrades_and_goes_back_without_a_loss() => RunAsync(Programs.FindPreviousRelease());
-
-    [SkippableFact]
-    public Task Cluster_skips_a_release_and_goes_back_without_a_loss() => RunAsync(Programs.FindOldestRelease());
-
-    private async Task RunAsync(string earlier)
+    public async Task Cluster_upgrades_and_goes_back_without_a_loss()
     {
+        var earlier = Programs.FindPreviousRelease();
         using var site = new ClusterUpgradeSite(log);
         foreach (var node in site.Lab.Nodes)
             node.UseStateFolder();

@@ -4,29 +4,29 @@ using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Install;
 
-/// <summary>The role takes over a pair of an earlier release that <c>invite</c> and <c>join</c> have made, and upgrades it.</summary>
+/// <summary>The role takes over a pair of the previous release that <c>invite</c> and <c>join</c> have made, and upgrades it.</summary>
 [StartsFirst]
 [Trait("Tier", "Release")]
 public sealed class AnsibleUpgradeTests(ITestOutputHelper output)
 {
-    private const string Oldest = "0.10.0", Wiki = "ha.sites.\"wiki.example.com\".to = \"10.0.0.21:8080\"\n";
+    private const string Previous = "0.12.0", Wiki = "ha.sites.\"wiki.example.com\".to = \"10.0.0.21:8080\"\n";
     private const string LocalKey = "ha.node.weight = 90\n";
 
     private static readonly string[] Hosts = ["lb1", "lb2"];
 
     [SkippableTheory]
-    [InlineData(Oldest, AnsibleRelease.Debian)]
-    [InlineData("0.11.0", AnsibleRelease.Newest)]
-    public void Joined_pair_is_adopted_and_upgraded_without_a_failed_request(string earlier, AnsibleRelease ansible)
+    [InlineData(AnsibleRelease.Debian)]
+    [InlineData(AnsibleRelease.Newest)]
+    public void Joined_pair_is_adopted_and_upgraded_without_a_failed_request(AnsibleRelease ansible)
     {
-        var program = Path.Combine(earlier == Oldest ? Programs.FindOldestRelease() : Programs.FindPreviousRelease(), "haactors");
+        var program = Path.Combine(Programs.FindPreviousRelease(), "haactors");
         using var site = new AnsibleSite(debian: 12, ansible, output);
         site.Add(Hosts);
-        var package = site.Renumber(earlier, program);
+        var package = site.Renumber(Previous, program);
         Join(site, package);
         var key = site["lb1"].Run("cat /etc/haactors/cluster.key");
 
-        site.RunWithoutLoss(RefuseAdoption, each => Adopt(each, package), each => Upgrade(each, earlier), UpgradeWithDrains);
+        site.RunWithoutLoss(RefuseAdoption, each => Adopt(each, package), Upgrade, UpgradeWithDrains);
 
         Assert.Equal(key, site["lb2"].Run("cat /etc/haactors/cluster.key"));
     }
@@ -68,21 +68,18 @@ public sealed class AnsibleUpgradeTests(ITestOutputHelper output)
         site.PlayWithoutChange();
     }
 
-    private static void Upgrade(AnsibleSite site, string earlier)
+    private static void Upgrade(AnsibleSite site)
     {
-        // Release 0.10 does not know this key.
-        const string NewKey = "ha.site-defaults.server-error-pages-for = all\n";
+        // The previous release does not know this key.
+        const string NewKey = "ha.frontend-defaults.accept-proxy-from = []\n";
         site.Variables["haactors_package"] = site.Package;
         site.Write("cluster.conf.j2", $"{AnsibleSite.Configuration}{NewKey}ha.site-defaults.timeot = 5s");
         var refusal = site.Play(2, "--check");
         Assert.Contains("timeot: unknown key", refusal);
-        Assert.DoesNotContain("server-error-pages-for", refusal);
+        Assert.DoesNotContain("accept-proxy-from", refusal);
         site.Write("cluster.conf.j2", AnsibleSite.Configuration + Wiki + NewKey);
         var processes = Hosts.Select(site.ProcessOf).ToList();
-        Assert.Contains($"haactors {earlier} -> ", site.Play(0, "--check"));
-
-        if (earlier == Oldest)
-            PreviewOnNodeWithoutDryRun(site);
+        Assert.Contains($"haactors {Previous} -> ", site.Play(0, "--check"));
 
         site.Play();
 
@@ -90,15 +87,6 @@ public sealed class AnsibleUpgradeTests(ITestOutputHelper output)
         Assert.All(Hosts, host => Assert.Equal(VersionOf(site.Package), site.RunningVersionOf(host)));
         Assert.False((bool)JsonNode.Parse(site["lb1"].Run("haactors upgrade --all --dry-run -o json"))!["differs"]!);
         site.ExpectCluster(Hosts);
-    }
-
-    /// <summary>A node of 0.10 must not take a dry run for an upgrade.</summary>
-    private static void PreviewOnNodeWithoutDryRun(AnsibleSite site)
-    {
-        site["lb1"].Copy(site.Package, "/root");
-        site["lb1"].Run("apt-get install -y ./haactors_*.deb");
-        Assert.Contains("\"differs\":true,\"nodes\":[\"lb1\",\"lb2\"]", site["lb1"].Run("haactors upgrade --all --dry-run -o json"));
-        Assert.Equal([Oldest, Oldest], Hosts.Select(site.RunningVersionOf));
     }
 
     private static void UpgradeWithDrains(AnsibleSite site)

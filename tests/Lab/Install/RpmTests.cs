@@ -12,7 +12,6 @@ namespace HaActors.Lab.Tests.Install;
 public sealed class RpmTests
 {
     private const string Vip = "10.0.0.100";
-    private const string Release07 = "9954447d";
     private const string RunningProgram = "readlink /proc/$(systemctl show --property=MainPID --value haactors)/exe";
 
     private const string Configuration = $$"""
@@ -62,44 +61,6 @@ public sealed class RpmTests
         Assert.Contains("skips a release", InstallAs($"{release.Major}.{release.Minor + 3}.0+1", rpm, machine));
         Upgrade(rpm, machine);
         Remove(machine);
-    }
-
-    [SkippableFact]
-    public void Node_keeps_its_files_while_rpm_moves_the_programs_between_lib_and_libexec()
-    {
-        const string Former = "rpm --upgrade --oldpackage --nodeps haactors-*.rpm", Current = "rpm --upgrade --nodeps /srv/*.rpm";
-        const string Leftovers = "find /usr -name '*haactors*' -o -name 'pbm*'";
-        LabFixture.Require();
-        Skip.IfNot(Directory.Exists(PackageBuild.Tree), "needs a Debian tree: ./ha test release makes it if a mirror is reachable");
-        Skip.If(Shell.Try("git", "-C", PackageBuild.Root, "cat-file", "-e", Release07).Status != 0, "needs the commit of release 0.7");
-        var rpm = PackageBuild.FindRpm();
-        using var hosts = LabFixture.Hosts(("h1", "10.0.0.11/24"));
-        using var machine = DebianMachine.Boot(PackageBuild.Tree, "h1");
-        var version = $"{Path.GetFileName(rpm).Split('-')[1]}+1";
-        PackageBuild.Run("sh", DebianMachine.Script("former-rpm.sh"), PackageBuild.Root, rpm, version, machine.Home, Release07);
-        machine.Copy(rpm, "/srv");
-        machine.Run($"apt-get install --no-install-recommends rpm iproute2; {Former}");
-        machine.Write("/etc/haactors/node.conf", """ha.sites.":80".respond = hello""");
-        machine.Run("systemctl start haactors");
-
-        InstallAndUpgrade(Current, "/usr/libexec/haactors/");
-        InstallAndUpgrade(Former, "/usr/lib/haactors/");
-
-        machine.Run($"{Current}; rpm --erase haactors");
-        Assert.Empty(machine.Run(Leftovers));
-        // Without a running node, the other folder is removed immediately.
-        machine.Run($"{Former}; {Current}; test ! -e /usr/lib/haactors; {Former}; rpm --erase haactors");
-        Assert.Empty(machine.Run(Leftovers));
-
-        void InstallAndUpgrade(string install, string folder)
-        {
-            var before = machine.Run(RunningProgram);
-            Assert.Contains("haactors upgrade starts", machine.Run(install));
-            Assert.Equal(before, machine.Run(RunningProgram));
-            machine.Run("haactors upgrade");
-            Assert.Contains(folder, machine.Run(RunningProgram));
-            Assert.EndsWith("hello", machine.Run(@"exec 3<>/dev/tcp/10.0.0.11/80; printf 'GET / HTTP/1.0\r\n\r\n' >&3; cat <&3").Trim());
-        }
     }
 
     private static string InstallAs(string version, string rpm, DebianMachine machine)

@@ -72,7 +72,7 @@ public sealed record AlertEntry(string Key, AlertState State, string Node, bool 
     /// <summary>What the operator should run next.</summary>
     public string? Command { get; init; }
 
-    /// <summary>The nodes that have the cause. For a notice: all names whose silence mutes it, also on a node of release 0.8.</summary>
+    /// <summary>The nodes that have the cause. For a notice: all names whose silence mutes it.</summary>
     public ImmutableArray<string> Nodes { get => field.IsDefault ? [] : field; init; }
 
     /// <summary>True if only a successful request proves the end of the cause.</summary>
@@ -81,7 +81,7 @@ public sealed record AlertEntry(string Key, AlertState State, string Node, bool 
     /// <summary>True if a service is unavailable. Such a cause leads its message, because sites often fail for it.</summary>
     public bool FailsService { get; init; }
 
-    /// <summary>True if every target gets the entry, whatever its level and sites. Release 0.9 drops it.</summary>
+    /// <summary>True if every target gets the entry, whatever its level and sites.</summary>
     public bool ConcernsAll { get; init; }
 
     /// <summary>The targets that the entry is for, and those that await the end of its cause.</summary>
@@ -93,13 +93,13 @@ public sealed record AlertEntry(string Key, AlertState State, string Node, bool 
     /// <summary>Those of <see cref="Targets"/> that only await the end of the previous alert with this key.</summary>
     public ImmutableArray<string> Behind { get => field.IsDefault ? [] : field; init; }
 
-    /// <summary>The targets whose incident for this cause may be only a warning, so that an outage replaces it. 0.10 drops it.</summary>
+    /// <summary>The targets whose incident for this cause may be only a warning, so that an outage replaces it.</summary>
     public ImmutableArray<string> Unpaged { get => field.IsDefault ? [] : field; init; }
 
     /// <summary>The targets that have accepted the message.</summary>
     public ImmutableArray<string> Accepted { get => field.IsDefault ? [] : field; init; }
 
-    /// <summary>Those of <see cref="Unpaged"/> that have accepted the message a second time. 0.11 drops it.</summary>
+    /// <summary>Those of <see cref="Unpaged"/> that have accepted the message a second time.</summary>
     public ImmutableArray<string> Repeated { get => field.IsDefault ? [] : field; init; }
 
     /// <summary>When a target last accepted this or an earlier entry of the key, in Unix milliseconds.</summary>

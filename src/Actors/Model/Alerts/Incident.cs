@@ -25,7 +25,7 @@ public enum IncidentKind
     /// <summary>Outages up to its end have been dropped for lack of space. Not listed.</summary>
     Horizon,
 
-    /// <summary>An operator had silenced the name in its key. Not listed. Release 0.7 keeps it without reading it.</summary>
+    /// <summary>An operator had silenced the name in its key. Not listed.</summary>
     Silence,
 }
 

@@ -33,7 +33,6 @@ public static class PlacementPlanner
             board.Vips.ToImmutableSortedDictionary(placement => placement.Vip.Name, board.RankingOf, StringComparer.Ordinal), input.Vips);
         var plan = new Plan(input.Last.Epoch + 1, input.Leader, AddTerms(rankings, input), input.Pins)
         {
-            HasTerms = true,
             Drains = input.Drains,
             Members = input.Nodes.Select(node => node.Name).ToImmutableSortedSet(StringComparer.Ordinal),
             Origin = input.Last == Plan.None ? input.Now.ToUnixTimeSeconds() : input.Last.Origin,

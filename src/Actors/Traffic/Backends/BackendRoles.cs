@@ -22,8 +22,6 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
     // A node that joins again has no reports yet, so the peers' earlier votes stand for up to this long.
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(5);
 
-    private static readonly Version FirstToReplaceBlockedWriter = new(0, 8);
-
     private readonly long _startedAt = services.Time.GetTimestamp();
     private readonly CheckWarnings _warnings = new(name, services.Problems, log);
     private readonly RefusedLogins _logins = new();
@@ -59,7 +57,7 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
     public static bool MayHavePrimary(BackendSettings backend) =>
         backend.Servers.Append(backend.ServerDefaults).Any(server => MayBePrimary(backend, server));
 
-    /// <returns>True if the peers' choices or releases have changed, or have become known.</returns>
+    /// <returns>True if the peers' choices have changed, or have become known.</returns>
     public bool UpdateVotes(ClusterSnapshot snapshot, string self, BackendSettings backend)
     {
         var isComplete = !snapshot.View.Nodes.IsEmpty && snapshot.IsSettled();
@@ -74,11 +72,8 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
                          where stale.Backend == name
                          orderby stale.SinceUnixMs descending
                          select stale).ToImmutableArray();
-        var hadLingeringPeer = _shared.HasLingeringPeer;
-        _shared.HasLingeringPeer = snapshot.Reports.Values
-            .Any(report => Version.TryParse(report.Release, out var release) && release < FirstToReplaceBlockedWriter);
         if (votes.SequenceEqual(Primary.PeerVotes) && failovers.SequenceEqual(Primary.PeerFailovers))
-            return (Primary.AwaitsPeers && isComplete) || hadLingeringPeer != _shared.HasLingeringPeer;
+            return Primary.AwaitsPeers && isComplete;
         Primary = Primary with { PeerVotes = votes, PeerFailovers = failovers };
         return true;
     }

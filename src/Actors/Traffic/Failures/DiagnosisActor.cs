@@ -73,8 +73,7 @@ internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
         List<string> skipped = _snapshot is null ? [] : [.. _context.FindUnreached(_snapshot)];
         foreach (var peer in _snapshot?.View.Nodes.Values.Where(node => node.Name != _context.Node) ?? [])
         {
-            // A node that reports no release is too old to know the query.
-            if (peer.Reachable && _snapshot!.Reports.GetValueOrDefault(peer.Name)?.Release is not null)
+            if (peer.Reachable && _snapshot!.Reports.ContainsKey(peer.Name))
                 nodes[peer.Name] = Context.SelectOnNode(peer.Address);
             else
                 skipped.Add(peer.Name);

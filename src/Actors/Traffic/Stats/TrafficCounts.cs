@@ -8,7 +8,7 @@ namespace HaActors.Actors.Traffic.Stats;
 public static class TrafficCounts
 {
     /// <summary>
-    /// The entry of a backend's report that counts its clients' requests. No server can have this name, so release 0.4 ignores it.
+    /// The entry of a backend's report that counts its clients' requests. No server can have this name.
     /// </summary>
     public const string VisitsEntry = "(visits)";
 

@@ -3,7 +3,7 @@ using HaActors.Actors.Model.Alerts;
 
 namespace HaActors.Host.Admin.Alerts;
 
-/// <summary>Reads the incidents from stored files and peers of releases up to 0.8, which have no <see cref="CauseLayout"/>.</summary>
+/// <summary>Reads the incidents that releases up to 0.8 have stored, which have no <see cref="CauseLayout"/>.</summary>
 internal static partial class Release08Causes
 {
     // A finding about servers, as in "ADDRESS down (SITE unavailable): EVIDENCE".

@@ -4,7 +4,7 @@ using HaActors.Host.Admin.History;
 
 namespace HaActors.Host.Admin.Alerts;
 
-/// <summary>The names that operators have silenced. A silence is a closed entry of the alert table, which release 0.5 ignores.</summary>
+/// <summary>The names that operators have silenced. A silence is a closed entry of the alert table.</summary>
 internal sealed class Silences(IEnumerable<AlertEntry> entries, long now)
 {
     /// <summary>The name of the silence that covers everything.</summary>

@@ -2,7 +2,6 @@ namespace HaActors.Host.Admin.Alerts;
 
 /// <summary>
 /// The keys of the alerts that monitored sites have beside that of their servers, as in <c>site shop.example.com on server app:80</c>.
-/// Release 0.9 does not know the first word, so it ends such an alert once the listed sites are served.
 /// </summary>
 internal static class SiteAlertKey
 {

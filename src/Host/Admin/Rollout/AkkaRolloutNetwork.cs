@@ -41,7 +41,7 @@ internal sealed class AkkaRolloutNetwork(Func<ActorSystem> currentSystem) : IRol
     public static void Listen(ActorSystem system, RolloutAgent agent) => system.ActorOf(Props.Create<RequestReceiver>(agent), ActorName);
 
     public static string DescribeTimeout(TimeSpan timeout) =>
-        $"no response within {timeout.TotalSeconds:0} s; the node may be down or run an earlier release";
+        $"no response within {timeout.TotalSeconds:0} s; the node may be down";
 
     public async Task<RolloutResponse> SendAsync(ClusterNode peer, RolloutRequest request)
     {

@@ -9,16 +9,11 @@ internal static class Introductions
     /// <summary>How long a silent peer may hold up other work. A later response still takes effect.</summary>
     public static readonly TimeSpan Wait = TimeSpan.FromSeconds(3);
 
-    /// <summary>Returns false if either node was removed or is a copy. A peer of release 0.4 does not take part, and is accepted.</summary>
+    /// <summary>Returns false if either node was removed or is a copy. A silent peer is accepted.</summary>
     public static async Task<bool> IntroduceAsync(this IRolloutNetwork network, MemberRoster roster, ClusterNode peer)
     {
         var response = await network.SendAsync(peer, new RolloutRequest.Introduce(roster.Introduce()));
-        if (response.Introduction is not { } other)
-            return true;
-
-        // Release 0.5 sends no claim, and never stops for a namesake.
-        var running = new NameClaim(peer.Endpoint, Members: 1, HasMoved: false, StartedAt: long.MaxValue);
-        return roster.Meet(other with { Claim = other.Claim ?? running });
+        return response.Introduction is not { } other || roster.Meet(other);
     }
 
     public static RolloutResponse Respond(MemberRoster roster, RolloutRequest.Introduce request)

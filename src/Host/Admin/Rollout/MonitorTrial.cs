@@ -22,7 +22,7 @@ internal sealed record MonitorReport(string[] Suspected, Dictionary<string, stri
     /// <summary>How many sites have failed, including those that <see cref="Failures"/> omits.</summary>
     public int FailureCount { get; init; }
 
-    /// <summary>How many sites could stop the rollout, but have not had their turn. Release 0.10 does not send it.</summary>
+    /// <summary>How many sites could stop the rollout, but have not had their turn.</summary>
     public int WaitingCount { get; init; }
 
     /// <summary>True if a monitor has failed, but may not stop the rollout because the change revokes access.</summary>

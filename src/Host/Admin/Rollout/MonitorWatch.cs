@@ -48,7 +48,7 @@ internal sealed class MonitorWatch(Action<string> progress)
         }
     }
 
-    /// <summary>A node of release 0.9, or one that has not changed yet, has no report.</summary>
+    /// <summary>A node that has not changed yet has no report.</summary>
     public void Add(IEnumerable<(string Node, RolloutResponse Response)> results) =>
         _reports = [.. results.Where(each => each.Response.Monitors is not null).Select(each => (each.Node, each.Response.Monitors!))];
 

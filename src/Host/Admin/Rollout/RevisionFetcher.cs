@@ -78,7 +78,7 @@ internal sealed class RevisionFetcher(RevisionStore store, IRolloutNetwork netwo
             { Error: not null } => null,
             { IsSameHistory: true } => new PeerHistory(node, own),
             { History: null } => new PeerHistory(node, RevisionHistory.Empty),
-            { History: { Format: RevisionHistory.CurrentFormat } history } => new PeerHistory(node, history.Migrate(own)),
+            { History: { Format: RevisionHistory.CurrentFormat } history } => new PeerHistory(node, history),
             _ => null,
         };
 }

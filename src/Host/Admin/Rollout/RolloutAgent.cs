@@ -301,7 +301,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
     private Task CommitAsync(Commit request)
     {
         var trial = RenewLease(request.Rollout);
-        var committed = new PeerHistory(trial.Coordinator, request.History.Migrate(Store.History));
+        var committed = new PeerHistory(trial.Coordinator, request.History);
         _passedBeforeTrial.ExceptWith(trial.Monitors?.Changed.Except(trial.Unwatched) ?? []);
         return Follower.SaveAsync(Store.History.SwitchTo(committed.History), [committed]);
     }

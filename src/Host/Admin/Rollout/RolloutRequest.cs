@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using HaActors.Actors.Common;
 using HaActors.Host.Revisions;
 using HaActors.Host.State;
 
@@ -48,7 +47,7 @@ internal abstract record RolloutRequest
     /// <summary>Requests one chunk of a configuration bundle. An empty chunk marks the end.</summary>
     public sealed record GetChunk(string Bundle, long Offset) : RolloutRequest;
 
-    /// <summary>Asks which of the sender's changed files have the same content on the node. Release 0.5 returns an error.</summary>
+    /// <summary>Asks which of the sender's changed files have the same content on the node.</summary>
     /// <param name="Known">The sender's revision. A node that lacks it reports no files.</param>
     /// <param name="Digests">By path.</param>
     public sealed record CompareFiles(Revision Known, Dictionary<string, string> Digests) : RolloutRequest;
@@ -98,11 +97,11 @@ internal sealed record RolloutResponse
     /// <summary>Null on success.</summary>
     public string? Error { get; init => field = value is null ? null : Truncate(value); }
 
-    /// <summary>Set with <see cref="Error"/>, except by release 0.5.</summary>
+    /// <summary>Set with <see cref="Error"/>, unless the node has not responded.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Retry? Retry { get; init; }
 
-    /// <summary>The node's version. Set with <see cref="Error"/> from release 0.9 on.</summary>
+    /// <summary>The node's version. Set with <see cref="Error"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Release { get; init; }
 
@@ -134,20 +133,13 @@ internal sealed record RolloutResponse
     /// <summary>True if the services in <see cref="Text"/> work, but reject every request.</summary>
     public bool IsRejection { get; init; }
 
-    /// <summary>Set once the node runs the change, from release 0.10 on.</summary>
+    /// <summary>Set once the node runs the change.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MonitorReport? Monitors { get; init; }
 
     /// <summary>The sessions of mail users that the change would close on the node. Null if it has no such count.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? MailClosures { get; init; }
-
-    public Retry ReadRetry() => Retry ?? Error switch
-    {
-        not null when Release05Texts.IsPublicationInTheWay(Error) => Revisions.Retry.AfterPublication,
-        not null when Release05Texts.IsWorthRetrying(Error) => Revisions.Retry.Later,
-        _ => Revisions.Retry.Never,
-    };
 
     private static string Truncate(string text) => text.Length > MaxTextLength ? $"{text[..MaxTextLength]} ... (truncated)" : text;
 }

@@ -160,7 +160,7 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<ClusterN
     {
         var results = await SendAsync(peers, request);
         var errors = ErrorsOf(results).Concat(request is Prepare ? DescribeOtherReleases(results) : []);
-        RevisionException.ThrowIfAny(errors, results.Select(each => each.Response.ReadRetry()).DefaultIfEmpty().Max());
+        RevisionException.ThrowIfAny(errors, results.Select(each => each.Response.Retry ?? Retry.Never).DefaultIfEmpty().Max());
         return results;
     }
 
@@ -172,7 +172,7 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<ClusterN
         from result in results
         where result.Response is { Error: not null, Retry: Retry.Never } && result.Response.Release != VersionInfo.Product
         where results.Any(other => other.Response.Error is null)
-        select $"{result.Node} runs release {result.Response.Release ?? "0.8 or earlier"}, and this node {VersionInfo.Product}. "
+        select $"{result.Node} runs release {result.Response.Release}, and this node {VersionInfo.Product}. "
             + "Upgrade all nodes before you use new settings.";
 
     private static IEnumerable<string> ErrorsOf(IEnumerable<(string Node, RolloutResponse Response)> results) =>

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using HaActors.Actors.Common;
 using HaActors.Host.Common;
 using HaActors.Host.Revisions;
 using HaActors.Net.Native;
@@ -61,8 +60,7 @@ internal sealed class EditCommand(EditTarget target, Action<string> edit, TextRe
         if (keyboard is not null || target.NeedsPreview)
         {
             var preview = await target.PreviewAsync(draft);
-            var changesNothing = preview.IsUnchanged ?? Release05Texts.IsNoChange(preview.Text);
-            if (preview.Kind != AnswerKind.Output || (IsUnchanged(draft) && changesNothing))
+            if (preview.Kind != AnswerKind.Output || (IsUnchanged(draft) && preview.IsUnchanged == true))
                 return Print(preview);
         }
 

@@ -5,14 +5,17 @@ using HaActors.Config;
 using HaActors.Config.Nodes;
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
+using HaActors.Host.Admin.Rollout;
 using HaActors.Host.Cli.Setup;
 using HaActors.Host.Common;
 using HaActors.Host.Joining;
+using HaActors.Host.Lifecycle;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 using HaActors.Host.State;
 using HaActors.Import;
 using HaActors.Import.Review;
+using HaActors.Net.Common;
 using HaActors.Net.Files;
 using HaActors.Net.Native;
 
@@ -77,6 +80,8 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
             await CheckAsync(requirements, own);
             (offer, var key) = await client.FetchOfferAsync(NodeName, own.Port);
             (settings, var old, var blockers) = Stage(staged, offer, key, own, requirements);
+            if (await RunsUnsupportedReleaseAsync(inviter, settings))
+                throw client.CreateTooOldError();
             if (OnlyChecks)
                 return ReportCheck(blockers, MachineReview.Rehearse(settings, old?.Translation, errors));
             foreach (var line in blockers.SelectMany(blocker => blocker.Format()))
@@ -106,6 +111,14 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
         RevisionException.ThrowIfAny(requirements.FindErrors(NodeName).Append(portError).OfType<string>());
         foreach (var member in requirements.Members)
             (await JoinProtocol.ConnectAsync(IPEndPoint.Parse(member.Endpoint), "this machine")).Dispose();
+    }
+
+    // The join's own exchange has no version, but a node names its release whenever it refuses a step of a rollout.
+    private static async Task<bool> RunsUnsupportedReleaseAsync(HostPort inviter, HostSettings settings)
+    {
+        await using var cluster = new ClusterQueryClient(settings);
+        var response = await cluster.SendAsync(new ClusterNode("", $"{inviter}"), new RolloutRequest.Renew(Guid.NewGuid()));
+        return response is { Retry: not null, Release: null } || UnsupportedReleases.Contains(response.Release);
     }
 
     private static void RequireStoppedDaemons(JoinRequirements requirements)

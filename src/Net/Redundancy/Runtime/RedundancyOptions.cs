@@ -23,7 +23,7 @@ public sealed record RedundancyLink(string Interface, IPAddress? Address, bool N
 /// <param name="Links">The virtual MAC links of those VIPs.</param>
 public sealed record RedundancyHandoff(int Nftables, Dictionary<string, byte> Owned, string[] Links)
 {
-    /// <summary>The routes and rules of those VIPs. Null before release 0.11.</summary>
+    /// <summary>The routes and rules of those VIPs.</summary>
     public string[]? Routing { get; init; }
 }
 

@@ -93,7 +93,11 @@ public sealed class CheckOutcomeTests : VirtualTimeTest
     public void Status_reports_a_peer_that_writes_to_another_primary()
     {
         var backend = Run(Managed, "confirmed replica");
-        var health = new ClusterMessages.ServerHealth("s2", "up", "L7OK", "primary", 1, 1) { Address = Samples.Backend.Servers[1].Address };
+        var health = new ClusterMessages.ServerHealth("s2", "up", "L7OK", "primary", 1, 1)
+        {
+            Address = Samples.Backend.Servers[1].Address,
+            Marks = CheckMarks.Primary,
+        };
         var snapshot = Snapshots.Of(2);
 
         backend.Tell(snapshot with { Health = snapshot.Health.With(new ClusterMessages.HealthReport("h2", 1, 1, "app", [health])) });

@@ -76,24 +76,6 @@ public sealed class GaleraBackupTests : GaleraTest
     }
 
     [Theory]
-    [InlineData("0.6.0")]
-    [InlineData("0.7.0")]
-    public void Blocked_writer_stays_until_every_node_would_leave_it_at_once(string release)
-    {
-        ThirdRelease = release;
-        var node = StartNode("h1");
-        Connect(node);
-        Probe(node, "blocked synced synced");
-        Assert.Equal(("s1", false), (node.Writer, node.HasClosed("s1")));
-        Assert.Equal(ProblemSeverity.Bad, Assert.Single(node.Services.Problems.Current).Severity);
-
-        ThirdRelease = "0.8.0";
-        Connect(node);
-        Advance(Tick);
-        Assert.Equal(("s2", true), (node.Writer, node.HasClosed("s1")));
-    }
-
-    [Theory]
     [InlineData("s1", "stalled synced synced", "blocked synced synced", "blocked synced synced", Synced)]
     [InlineData("s1", "synced dead dead", "blocked dead dead", "blocked synced dead")]
     [InlineData("s1 s2", "blocked synced synced", "blocked blocked synced")]

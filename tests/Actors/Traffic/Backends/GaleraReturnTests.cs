@@ -22,13 +22,11 @@ public sealed class GaleraReturnTests : GaleraTest
     }
 
     [Theory]
-    [InlineData(1, true, "falling falling falling", "silent silent silent", "synced silent silent")]
-    [InlineData(2, true, "falling falling falling", "silent silent silent", "synced silent silent")]
-    [InlineData(1, false, "falling falling falling", "silent silent silent", "synced silent silent")]
-    [InlineData(2, true, "synced silent synced")]
-    public void Standby_gives_up_the_writer_that_it_chose_alone(int count, bool ownerSendsTerms, params string[] steps)
+    [InlineData(1, "falling falling falling", "silent silent silent", "synced silent silent")]
+    [InlineData(2, "falling falling falling", "silent silent silent", "synced silent silent")]
+    [InlineData(2, "synced silent synced")]
+    public void Standby_gives_up_the_writer_that_it_chose_alone(int count, params string[] steps)
     {
-        _owner.SendsTerms = ownerSendsTerms;
         var standbys = new[] { _standby, _third }[..count];
         Array.ForEach(standbys, node => Probe(node, steps));
         Advance(10 * Second);

@@ -24,9 +24,6 @@ public abstract class GaleraTest : VirtualTimeTest
 
     protected bool KeepsBlockedWriter { get; set; }
 
-    /// <summary>The release that node h3 reports.</summary>
-    protected string ThirdRelease { get; set; } = "0.8.0";
-
     protected List<string> Warnings { get; } = [];
 
     protected List<string> ReplacedForLock { get; } = [];
@@ -86,12 +83,6 @@ public abstract class GaleraTest : VirtualTimeTest
         {
             var snapshot = Snapshots.Of(3);
             snapshot = snapshot with { Health = nodes.Aggregate(snapshot.Health, (health, node) => health.With(ReportOf(node))) };
-            foreach (var (name, report) in snapshot.Reports)
-            {
-                var release = name == "h3" ? ThirdRelease : "0.8.0";
-                snapshot = snapshot with { Reports = snapshot.Reports.SetItem(name, report with { Release = release }) };
-            }
-
             Array.ForEach(nodes, node => Send(node, snapshot));
         }
     }
@@ -143,7 +134,7 @@ public abstract class GaleraTest : VirtualTimeTest
            {
                Address = server.Address,
                Marks = server.Marks,
-               WriterTerm = node.SendsTerms ? server.Last.WriterTerm : null,
+               WriterTerm = server.Last.WriterTerm,
            },
     ]);
 
@@ -179,9 +170,6 @@ public abstract class GaleraTest : VirtualTimeTest
         public IActorRef Actor { get; set; } = ActorRefs.Nobody;
 
         public HealthMessages.BackendChanged? Report { get; set; }
-
-        /// <summary>False to report as release 0.6 does.</summary>
-        public bool SendsTerms { get; set; } = true;
 
         public FakeDataPlane Plane => (FakeDataPlane)Services.DataPlane;
 

@@ -90,8 +90,7 @@ public sealed class SingleWriterTests : VirtualTimeTest
     [Theory]
     [InlineData(CheckMarks.Primary, "reworded", "s2")]
     [InlineData(CheckMarks.None, "primary", "s1")]
-    [InlineData(null, "primary", "s2")]
-    public void Vote_of_a_peer_is_read_from_its_marks_and_only_without_them_from_its_wording(CheckMarks? marks, string detail, string pool)
+    public void Vote_of_a_peer_is_read_from_its_marks(CheckMarks marks, string detail, string pool)
     {
         StartBackend(hasBackup: true);
         ReceiveFromPeer(Health(1, detail) with { Marks = marks });
@@ -101,18 +100,7 @@ public sealed class SingleWriterTests : VirtualTimeTest
     }
 
     [Fact]
-    public void Node_follows_a_peer_of_the_previous_release_back_to_the_first_writer()
-    {
-        StartBackend(hasBackup: true);
-        Run("synced synced", "down synced", "synced synced");
-
-        ReceiveFromPeer(Health(0, "primary"), Health(1, "primary"));
-
-        Assert.Equal("s1", Pool);
-    }
-
-    [Fact]
-    public void Choice_is_reported_in_marks_and_in_the_wording_of_the_previous_release()
+    public void Choice_is_reported_in_marks_and_in_the_detail()
     {
         StartBackend(hasBackup: true);
         Run("primary replica", "down primary");

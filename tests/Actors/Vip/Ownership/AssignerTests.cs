@@ -71,7 +71,7 @@ public sealed class AssignerTests
     [InlineData(null, true, false)]
     public void Starting_node_leaves_a_vip_with_its_owner_until_its_frontends_listen(string? owner, bool awaitsListeners, bool mustWait)
     {
-        var snapshot = Snapshots.Of(2, PlanFor("h1", "h2")).Owning("h1").Owning("h2", owner is null ? [] : ["v1"]);
+        var snapshot = Snapshots.Of(2, PlanFor("h1", "h2")).Owning("h1").Owning("h2", owner is null ? [] : ["v1"]).WithOrderedMoves();
         var assigner = new Assigner(Samples.Settings("h1", [Vip]), snapshot, snapshot.Plan, new(), HeardPeers.None, false)
         {
             AwaitsListeners = awaitsListeners,
@@ -85,7 +85,8 @@ public sealed class AssignerTests
     [InlineData("h3", true)]
     public void Top_ranked_node_waits_while_the_current_owner_is_missing_from_the_plan(string owner, bool mustWait)
     {
-        var snapshot = Snapshots.Of(3, PlanFor("h1", "h2")).Owning("h1").Owning(owner, "v1");
+        var ordered = Snapshots.Of(3, PlanFor("h1", "h2")).Owning("h1").Owning("h2", "v1").WithOrderedMoves();
+        var snapshot = ordered.Owning("h2").Owning(owner, "v1");
 
         Assert.Equal(mustWait, NodeOf(seeds: 3, snapshot).Select(isMaster: false, followsPlan: true).Role == VipRole.Waiting);
     }

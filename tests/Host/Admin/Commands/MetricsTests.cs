@@ -121,7 +121,6 @@ public sealed partial class MetricsTests : IDisposable
             haactors_certificate_renewal_timestamp_seconds{key="ha.frontends.www.tls.acme",file="acme:a.test"} 1767225601
             haactors_certificate_renewal_failures{key="ha.frontends.www.tls.acme",file="acme:a.test"} 2
             haactors_occurrences_total{area="log",kind="lost",reason="a \"b\\c\nd"} 3
-            haactors_counter_total{area="log",kind="lost",reason="a \"b\\c\nd"} 3
             haactors_limit_refused_total{frontend="www",limit="crowd"} 5
             haactors_frontend_up{frontend="www",node="h1"} 1
             haactors_frontend_sessions{frontend="www",node="h1"} 2
@@ -198,14 +197,13 @@ public sealed partial class MetricsTests : IDisposable
 
     [SkippableFact]
     [Trait("Tier", "Full")]
-    public async Task Every_metric_except_haactors_counter_total_passes_promtool_check()
+    public async Task Every_metric_passes_promtool_check()
     {
         Skip.IfNot(File.Exists("/usr/bin/promtool"), "needs promtool: Debian package prometheus");
         var start =
             new ProcessStartInfo("/usr/bin/promtool", "check metrics") { RedirectStandardInput = true, RedirectStandardError = true };
         using var promtool = Process.Start(start)!;
-        var lines = (await RenderAsync()).Split('\n').Where(line => !line.Contains("haactors_counter_total", StringComparison.Ordinal));
-        await promtool.StandardInput.WriteAsync(string.Join('\n', lines));
+        await promtool.StandardInput.WriteAsync(await RenderAsync());
         promtool.StandardInput.Close();
         Assert.Equal("", await promtool.StandardError.ReadToEndAsync());
         await promtool.WaitForExitAsync();

@@ -162,19 +162,6 @@ public sealed class AncestryTests : IDisposable
     }
 
     [Fact]
-    public async Task History_that_passed_through_release_0_2_regains_its_ancestry()
-    {
-        for (var weight = 2; weight <= 5; weight++)
-            await _cluster.ApplyAsync(weight);
-        var known = H1.History;
-        await _cluster.ApplyAsync(6);
-        var stripped = new RevisionHistory(1, [.. H1.History.Revisions.Select(each => each with { Site = "", Parent = "" })]);
-
-        Assert.Equal(RevisionJson.Encode(H1.History), RevisionJson.Encode(stripped.Migrate(known)));
-        Assert.True(stripped.Migrate(RevisionHistory.Empty).Contains(known.Head));
-    }
-
-    [Fact]
     public void Largest_history_fits_into_a_cluster_message()
     {
         static RevisionHistory Create(int node, int length) => Enumerable.Range(0, length).Aggregate(RevisionHistory.Empty, (history, _) =>

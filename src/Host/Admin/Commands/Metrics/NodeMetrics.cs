@@ -39,10 +39,7 @@ internal static class NodeMetrics
         text.AddGauge("haactors_track_failed", "1 if the track has failed on this node.", tracks.Select(
                 row => new Sample(row.State is "pending" or "passed" ? 0 : 1, ("track", row.Name))));
         AddCertificateMetrics(text, certificates);
-        text.AddCounter("haactors_occurrences_total", "Counters since process start, as listed by haactors counters show.", occurrences)
-            // This metric name is kept only for compatibility with released versions. promtool rejects the name, because it contains the
-            // word "counter".
-            .AddCounter("haactors_counter_total", "The former name of haactors_occurrences_total.", occurrences);
+        text.AddCounter("haactors_occurrences_total", "Counters since process start, as listed by haactors counters show.", occurrences);
         text.AddCounter("haactors_limit_refused_total", "Connections and requests that exceeded a frontend limit on this node.",
             (await node.Ask<ClientMessages.LimitTable>(ClientMessages.GetLimits.Instance)).Rows.Select(row =>
                 new Sample(row.Refused, ("frontend", row.Frontend), ("limit", row.Limit))));
