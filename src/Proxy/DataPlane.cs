@@ -223,7 +223,7 @@ public sealed partial class DataPlane : IDisposable
             foreach (var (name, shared) in _pools.Shared)
             {
                 if (shared.SetOldSessions(servers[name]) && _pools.Find(name) is { } backend)
-                    _loops.Post((_, i) => backend.Loops[i].DispatchWaiting());
+                    _loops.Post((_, i) => backend.Loops[i].Slots.DispatchWaiting());
             }
         });
 

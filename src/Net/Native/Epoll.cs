@@ -100,16 +100,6 @@ internal sealed unsafe partial class Epoll : IDisposable
         return CheckEventCount(epoll_pwait2(_fd, _events, _capacity, nanoseconds < 0 ? null : time, null));
     }
 
-    /// <summary>Sleeps about 70 µs to let events accumulate, then polls.</summary>
-    /// <returns>How many events to read.</returns>
-    public int PollAfterDelay()
-    {
-        // The kernel adds up to 50 µs (PR_SET_TIMERSLACK).
-        var time = stackalloc long[] { 0, 20_000 };
-        _ = nanosleep(time, null);
-        return Wait(0);
-    }
-
     /// <summary>Event bits of the n-th event of the last wait.</summary>
     public EpollEvents EventsAt(int index) => *(EpollEvents*)(_events + (index * EventSize));
 
@@ -178,8 +168,4 @@ internal sealed unsafe partial class Epoll : IDisposable
 
     [LibraryImport(FileDescriptor.Libc)]
     private static partial int epoll_pwait2(int epoll, void* events, int capacity, long* time, void* signalMask);
-
-    // struct timespec: seconds and nanoseconds.
-    [LibraryImport(FileDescriptor.Libc)]
-    private static partial int nanosleep(long* time, long* left);
 }

@@ -172,7 +172,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         }
 
         Connect(
-            Backend!.TryAcquireSlot(hash, [], bound, out var wanted) ?? Backend.EnqueueOrAcquire(this, [], wanted),
+            Backend!.Slots.TryAcquire(hash, [], bound, out var wanted) ?? Backend.Slots.EnqueueOrAcquire(this, [], wanted),
             SessionOutcome.NoServer);
     }
 
@@ -591,7 +591,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         Search.Retries++;
         Search.Redispatched = true;
         Connect(
-            Backend!.TryAcquireSlot(Hash, Tried, null, out var wanted) ?? Backend.EnqueueOrAcquire(this, Tried, wanted),
+            Backend!.Slots.TryAcquire(Hash, Tried, null, out var wanted) ?? Backend.Slots.EnqueueOrAcquire(this, Tried, wanted),
             SessionOutcome.ServerHandshakeFailed);
     }
 
@@ -599,7 +599,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     {
         ReleaseSlot();
         var avoided = AvoidServer(failed);
-        var other = Backend!.TryAcquireSlot(Hash, avoided, null, out var wanted) ?? Backend.EnqueueOrAcquire(this, avoided, wanted);
+        var other = Backend!.Slots.TryAcquire(Hash, avoided, null, out var wanted) ?? Backend.Slots.EnqueueOrAcquire(this, avoided, wanted);
         if (ReferenceEquals(other, failed))
         {
             HasSlot = true;
@@ -653,7 +653,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         // A failed primary may have restarted as a replica during the pause.
         ReleaseSlot();
         Connect(
-            Backend.TryAcquireSlot(Hash, [], null, out var wanted) ?? Backend.EnqueueOrAcquire(this, [], wanted),
+            Backend.Slots.TryAcquire(Hash, [], null, out var wanted) ?? Backend.Slots.EnqueueOrAcquire(this, [], wanted),
             SessionOutcome.NoServer);
     }
 

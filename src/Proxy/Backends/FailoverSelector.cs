@@ -47,9 +47,9 @@ internal sealed class FailoverSelector(LoopBackend backend)
 
     private LoopServer? AcquireByHash(Exchange exchange)
     {
-        var own = backend.TryAcquireSlot(exchange.Hash, [], null, out var wanted);
+        var own = backend.Slots.TryAcquire(exchange.Hash, [], null, out var wanted);
         if ((own ?? wanted) is not { } home || TryLeave(exchange, home) is not { } substitute)
-            return own ?? backend.EnqueueOrAcquire(exchange, [], wanted);
+            return own ?? backend.Slots.EnqueueOrAcquire(exchange, [], wanted);
         own?.ReleaseSlot();
         return substitute;
     }
@@ -61,7 +61,7 @@ internal sealed class FailoverSelector(LoopBackend backend)
     /// <summary>Returns null if the servers are full, or if it is the turn of a suspect that has no substitute.</summary>
     private LoopServer? TryAcquireInTurn(Exchange exchange, RequestFailover request)
     {
-        if (backend.TryAcquireSlot(exchange.Hash, [], null, out _) is not { } next)
+        if (backend.Slots.TryAcquire(exchange.Hash, [], null, out _) is not { } next)
             return null;
         var now = backend.Loop.Now;
         var isPreferred = request.Policy.RankOf(next.Record, request.TrialUse, now) == ServerRank.Preferred;
@@ -88,7 +88,7 @@ internal sealed class FailoverSelector(LoopBackend backend)
         }
 
         return _avoided.Count < backend.ServerCount
-            ? backend.TryAcquireSlot(exchange.Hash, CollectionsMarshal.AsSpan(_avoided), null, out _)
+            ? backend.Slots.TryAcquire(exchange.Hash, CollectionsMarshal.AsSpan(_avoided), null, out _)
             : null;
     }
 
@@ -137,5 +137,5 @@ internal sealed class FailoverSelector(LoopBackend backend)
     }
 
     private LoopServer? Acquire(Exchange exchange, ReadOnlySpan<LoopServer> avoided, LoopServer? only) =>
-        backend.TryAcquireSlot(exchange.Hash, avoided, only, out var wanted) ?? backend.EnqueueOrAcquire(exchange, avoided, wanted);
+        backend.Slots.TryAcquire(exchange.Hash, avoided, only, out var wanted) ?? backend.Slots.EnqueueOrAcquire(exchange, avoided, wanted);
 }

@@ -18,18 +18,11 @@ namespace HaActors.Proxy.Backends;
 /// </summary>
 internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
 {
-    // Picking a server is retried, because another event loop may take a connection slot that appeared to be free.
-    private const int MaxPickAttempts = 4;
-
     private readonly Dictionary<string, LoopServer> _known = [];
     private LoopServer[] _pool = [];
     private LoopServer[] _spares = [];
     private byte[] _hashParameter = [];
     private SharedStickTables _sharedTables;
-    private Balancer? _balancer;
-    private Balancer? _overflow;
-    private SharedQueueState? _queueState;
-    private WaitQueue? _backendQueue;
 
     public string Name => name;
 
@@ -46,6 +39,14 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
 
     /// <summary>The servers that accept new sessions.</summary>
     public ReadOnlySpan<LoopServer> ActiveServers => _pool.AsSpan(0, ServerCount);
+
+    /// <summary>The <see cref="ActiveServers"/>, and those that accept only sessions that are bound to them.</summary>
+    public ReadOnlySpan<LoopServer> Pool => _pool;
+
+    /// <summary>The <see cref="Pool"/>, and the servers that have left it.</summary>
+    public Dictionary<string, LoopServer>.ValueCollection KnownServers => _known.Values;
+
+    public SlotDispatcher Slots => field ??= new SlotDispatcher(this);
 
     /// <summary>See <see cref="ServerPool.Restarting"/>. These servers are not in the pool.</summary>
     public LoopServer[] Restarting { get; private set; } = [];
@@ -77,37 +78,13 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
     public bool IsReleased { get; private set; }
 
     /// <summary>Sessions in the backend's queue, across all loops.</summary>
-    public int Waiting => _queueState?.Count ?? 0;
+    public int Waiting => Slots.QueueState?.Count ?? 0;
 
     /// <inheritdoc cref="SharedQueueState.Room"/>
-    public WaitingRoom? WaitingRoom => _queueState?.Room;
+    public WaitingRoom? WaitingRoom => Slots.QueueState?.Room;
 
     /// <summary>Returns null if the backend has never had a pool.</summary>
-    public WaitingRoom? GetOrAddWaitingRoom() => _queueState?.GetOrAddRoom();
-
-    /// <summary>Returns the sessions in the queues of the backend and its servers, across all loops.</summary>
-    /// <param name="slots">Receives the sum of the servers' <c>maxconn</c>.</param>
-    public long CountQueued(out long slots)
-    {
-        long queued = Waiting;
-        slots = 0;
-        foreach (var server in _pool)
-        {
-            queued += server.Load.Waiting.Count;
-            slots += server.AcceptsNewSessions ? server.MaxConnections : 0;
-        }
-
-        return queued;
-    }
-
-    /// <summary>Returns the slots that abandoned requests hold on the servers, across all loops.</summary>
-    public int CountAbandoned()
-    {
-        var count = 0;
-        foreach (var server in _pool)
-            count += server.Load.Abandoned;
-        return count;
-    }
+    public WaitingRoom? GetOrAddWaitingRoom() => Slots.QueueState?.GetOrAddRoom();
 
     /// <summary>
     /// Replaces the servers for new sessions and dispatches queued sessions if slots are now free. Existing sessions keep their server.
@@ -116,8 +93,6 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
     {
         if (IsReleased)
             return;
-        _queueState = plan.Waiting;
-        _backendQueue = _queueState.QueueOf(loop.Index);
         Counters = plan.Cells[loop.Index];
         var former = _pool;
         foreach (var server in former)
@@ -131,8 +106,7 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
         LoopServer[] overflow =
             [.. plan.Servers.Where(each => each.Settings.Overflow && !each.OnlyBound).Select(each => GetOrCreateServer(each, plan.Tls))];
         _pool = [.. first, .. overflow, .. plan.Servers.Where(each => each.OnlyBound).Select(each => GetOrCreateServer(each, plan.Tls))];
-        _balancer = Balancer.Create(pool, first, plan.Table, _balancer?.Next ?? 0);
-        _overflow = overflow.Length == 0 ? null : Balancer.Create(pool, overflow, plan.OverflowTable, _overflow?.Next ?? 0);
+        Slots.Apply(plan, first, overflow, isFirstPool: former.Length == 0);
         ServerCount = first.Length + overflow.Length;
         FailoverPolicy = plan.Failover;
         _spares = [.. _pool.Where(server => server.Settings!.IsSpare).OrderBy(server => server.Settings!.Backup)];
@@ -142,24 +116,17 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
         HashHeader = Encoding.ASCII.GetBytes(pool.Http.HashHeader.ToLowerInvariant());
         _hashParameter = Encoding.ASCII.GetBytes($"{pool.Http.HashParameter}=");
         Cookie = pool.Http.Cookie is null ? null : new CookiePersistence(pool.Http.Cookie, pool.Http.Route?.SharedCookies ?? []);
-        // Stagger the loops, so they do not all start with the same server.
-        if (former.Length == 0)
-        {
-            for (var i = 0; i < loop.Index % Math.Max(first.Length, 1); i++)
-                _balancer.Pick(0, []);
-        }
-
         foreach (var removed in former.Where(server => !server.InPool))
         {
             // The backend's queue leads to any server, and a mail user must not get another.
             if (pool.Balance != BalanceAlgorithm.User)
-                RequeueWaiters(removed);
+                Slots.RequeueWaiters(removed);
             removed.StopReuse();
         }
 
         foreach (var server in plan.Discarded)
             _known.Remove(server);
-        DispatchWaiting();
+        Slots.DispatchWaiting();
     }
 
     public void Retire()
@@ -301,210 +268,12 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
         _ => 0,
     };
 
-    /// <summary>Acquires a server slot, which must be released with <see cref="LoopServer.ReleaseSlot"/>.</summary>
-    /// <param name="failed">The servers that have failed for this session, which are skipped.</param>
-    /// <param name="bound">The server required by persistence, or null.</param>
-    /// <param name="wanted">
-    /// Receives the server that the session must wait for because it has no free slot; null if any server will do.
-    /// </param>
-    /// <returns>Null if there is no server, or all eligible ones are full.</returns>
-    public LoopServer? TryAcquireSlot(ulong hash, ReadOnlySpan<LoopServer> failed, LoopServer? bound, out LoopServer? wanted)
-    {
-        wanted = bound;
-        if (bound is not null)
-            return bound.TryAcquireSlot() ? bound : null;
-        for (var i = 0; i < MaxPickAttempts; i++)
-        {
-            var next = (LoopServer?)_balancer?.Pick(hash, failed);
-            if (_overflow is not null && next is not { HasFreeSlot: true })
-                next = (LoopServer?)_overflow.Pick(hash, failed);
-            if (next is null)
-                return null;
-            if (next.TryAcquireSlot())
-                return next;
-            // Only a hashing algorithm picks a server that has no free slot. The session must then wait for that particular server.
-            wanted = next.HasFreeSlot ? null : next;
-            if (wanted is not null)
-                return null;
-        }
-
-        return null;
-    }
-
-    /// <summary>Queues an exchange after <see cref="TryAcquireSlot"/> found no slot.</summary>
-    /// <returns>
-    /// The server, if a slot became free while the exchange was being queued. Null if the exchange is queued or there is no server to wait
-    /// for.
-    /// </returns>
-    public LoopServer? EnqueueOrAcquire(Exchange exchange, ReadOnlySpan<LoopServer> failed, LoopServer? wanted)
-    {
-        if (wanted is null && ServerCount == 0)
-            return null;
-        // The backend's queue would soon offer a retry the failed server again, because its slots are released the fastest.
-        if (!failed.IsEmpty)
-            wanted ??= FindShortestQueue(failed);
-        var ticket = exchange.Ticket ??= new QueueTicket(exchange);
-        ticket.Since = loop.Now;
-        var position = (wanted?.Queue ?? _backendQueue!).Add(ticket);
-        // A slot may have been released just before the exchange became visible as a waiter.
-        var server = TryAcquireSlot(exchange.Hash, failed, wanted, out _);
-        if (server is not null)
-            ticket.Cancel();
-        else if (wanted is not null)
-            exchange.Search.ServerQueue = position;
-        else
-            exchange.Search.BackendQueue = position;
-        return server;
-    }
-
-    /// <summary>Releases a server slot, or hands it to a waiter.</summary>
-    public void ReleaseSlot(LoopServer server)
-    {
-        var latest = IsRetired ? server.Load.Locals[loop.Index] ?? server : server;
-        var servesAny = server.AcceptsNewSessions || latest.AcceptsNewSessions;
-        // Do not hand over the slot if maxconn has been lowered and the server is now above it.
-        if (HasWaiters(server, servesAny) && server.Load.Open <= latest.MaxConnections && TryHandOverSlot(server, servesAny))
-            return;
-        server.Load.Release();
-        // Check again: a session may have been queued just before the release, without seeing the free slot.
-        if (HasWaiters(server, servesAny) && latest.TryAcquireSlot() && !TryHandOverSlot(server, servesAny))
-            server.Load.Release();
-    }
-
-    /// <summary>
-    /// Gives a server slot to the first session that waits on this loop. The slot may have been released on any loop.
-    /// </summary>
-    /// <param name="isReserved">True to consider only sessions without a pass.</param>
-    public void GrantSlot(LoopServer server, bool isReserved)
-    {
-        var next = server.Queue.GetFirst(isReserved);
-        for (var any = _backendQueue?.GetFirst(isReserved); any is not null && (next is null || any.Rank < next.Rank); any = any.Next)
-        {
-            if (any.Backend.FindOwn(server) is not { AcceptsNewSessions: true })
-                continue;
-            next = any;
-            break;
-        }
-
-        if (next?.Backend.FindOwn(server) is { } own)
-        {
-            GrantSlotTo(own, next);
-            return;
-        }
-
-        // The oldest waiter has left, or its configuration lacks the server. Another handover could come back here for ever.
-        server.Load.Release();
-        foreach (var local in server.Load.Locals)
-            local?.Backend.Loop.Post(local.DispatchCallback);
-    }
-
     /// <summary>Returns this configuration's object for a server of any configuration, or null.</summary>
-    private LoopServer? FindOwn(LoopServer server)
+    public LoopServer? FindOwn(LoopServer server)
     {
         if (server.Backend == this)
             return server;
         return _known.TryGetValue(server.Name, out var own) && own.Load == server.Load ? own : null;
-    }
-
-    private static void GrantSlotTo(LoopServer server, QueueTicket ticket)
-    {
-        ticket.Cancel();
-        ticket.Exchange.OnSlotGranted(server);
-    }
-
-    private LoopServer? FindShortestQueue(ReadOnlySpan<LoopServer> failed)
-    {
-        LoopServer? best = null;
-        foreach (var server in _pool)
-        {
-            if (server.AcceptsNewSessions && !failed.Contains(server)
-                && (best is null || server.Load.Waiting.Count < best.Load.Waiting.Count))
-            {
-                best = server;
-            }
-        }
-
-        return best;
-    }
-
-    private bool HasWaiters(LoopServer server, bool servesAny) => server.Load.Waiting.Count > 0 || (servesAny && _queueState!.Count > 0);
-
-    /// <summary>Hands a slot to the loop with the first waiter. Returns false if there is no waiter.</summary>
-    private bool TryHandOverSlot(LoopServer server, bool servesAny) =>
-        (WaitingRoom is not null && server.Load.TakeReservedTurn() && TryHandOverSlot(server, servesAny, isReserved: true))
-        || TryHandOverSlot(server, servesAny, isReserved: false);
-
-    private bool TryHandOverSlot(LoopServer server, bool servesAny, bool isReserved)
-    {
-        var target = -1;
-        var lowest = long.MaxValue;
-        for (var i = 0; i < _queueState!.Loops; i++)
-        {
-            var rank = Math.Min(
-                server.Load.Waiting.GetFirstRank(i, isReserved), servesAny ? _queueState.GetFirstRank(i, isReserved) : long.MaxValue);
-            if (rank < lowest && server.Load.Locals[i] is not null)
-                (target, lowest) = (i, rank);
-        }
-
-        if (target < 0)
-            return false;
-        var there = server.Load.Locals[target]!;
-        // Post the handover even if the waiter is on this event loop, because the session that releases the slot has not finished closing.
-        there.Backend.Loop.Post(isReserved ? there.GrantReservedSlotCallback : there.GrantSlotCallback);
-        return true;
-    }
-
-    // Moves the waiters of a removed server to the backend's queue.
-    private void RequeueWaiters(LoopServer removed)
-    {
-        for (var next = removed.Queue.First; next is { } ticket;)
-        {
-            next = ticket.Next;
-            if (ticket.Backend != this)
-                continue;
-            ticket.Cancel();
-            _backendQueue!.Add(ticket);
-        }
-    }
-
-    /// <summary>Gives the free slots to the sessions that wait on this loop, whichever configuration they belong to.</summary>
-    public void DispatchWaiting()
-    {
-        foreach (var server in _known.Values)
-        {
-            while (server.Queue.First is { } ticket && ticket.Backend.FindOwn(server) is { } own && own.TryAcquireSlot())
-                GrantSlotTo(own, ticket);
-        }
-
-        LoopBackend? full = null;
-        for (var ticket = _backendQueue?.First; ticket is not null;)
-        {
-            var backend = ticket.Backend;
-            var hash = ticket.Exchange.Hash;
-            if (backend != full && (backend.TryAcquireSlot(hash, [], null, out _) ?? backend.TryAcquireAnySlot()) is { } free)
-            {
-                GrantSlotTo(free, ticket);
-                // The session may have changed the queue.
-                ticket = _backendQueue?.First;
-                continue;
-            }
-
-            full = backend;
-            ticket = ticket.Next;
-        }
-    }
-
-    // Acquires a slot on any server, for a session in the backend's queue. Such a session may use another server if the one that its hash
-    // selects is full.
-    private LoopServer? TryAcquireAnySlot()
-    {
-        foreach (var server in _pool)
-        {
-            if (server.AcceptsNewSessions && server.TryAcquireSlot())
-                return server;
-        }
-
-        return null;
     }
 
     private LoopServer GetOrCreateServer(PlannedServer planned, TlsConnector? tls)

@@ -12,6 +12,9 @@ namespace HaActors.Proxy.Backends;
 /// <summary>A server of one <see cref="LoopBackend"/>. Changed only on the loop's thread.</summary>
 internal sealed class LoopServer : BalancedServer
 {
+    private readonly SlotGrant _grant;
+    private SlotGrant? _reservedGrant;
+
     /// <param name="load">Shared with the other loops.</param>
     /// <param name="counters">This loop's counters, indexed by <see cref="ServerCounter"/>.</param>
     public LoopServer(LoopBackend backend, string name, ServerLoad load, CounterCell counters, int loop)
@@ -19,8 +22,8 @@ internal sealed class LoopServer : BalancedServer
         (Backend, Name, Load, Counters) = (backend, name, load, counters);
         Queue = load.Waiting.QueueOf(loop);
         Idle = new IdleConnectionPool(backend);
-        GrantSlotCallback = _ => Backend.GrantSlot(this, isReserved: false);
-        DispatchCallback = _ => Backend.DispatchWaiting();
+        _grant = new SlotGrant(this, isReserved: false);
+        DispatchCallback = _ => Backend.Slots.DispatchWaiting();
     }
 
     public LoopBackend Backend { get; }
@@ -36,13 +39,7 @@ internal sealed class LoopServer : BalancedServer
     /// <summary>Sessions that wait for this particular server.</summary>
     public WaitQueue Queue { get; }
 
-    /// <summary>The action that a loop posts to hand over a slot on this server. Cached, so a handover allocates nothing.</summary>
-    public Action<EventLoop> GrantSlotCallback { get; }
-
-    /// <summary>Like <see cref="GrantSlotCallback"/>, for a session without a pass. Only a waiting room needs it.</summary>
-    public Action<EventLoop> GrantReservedSlotCallback => field ??= _ => Backend.GrantSlot(this, isReserved: true);
-
-    /// <summary>Like <see cref="GrantSlotCallback"/>, for a slot that has been released.</summary>
+    /// <summary>The action that a loop posts after it has released a slot. Cached, so posting allocates nothing.</summary>
     public Action<EventLoop> DispatchCallback { get; }
 
     /// <summary>The idle HTTP connections to this server.</summary>
@@ -229,5 +226,7 @@ internal sealed class LoopServer : BalancedServer
     public bool TryAcquireSlot() => Load.TryAcquire(MaxConnections);
 
     /// <summary>Releases a slot, handing it to the oldest waiter if there is one.</summary>
-    public void ReleaseSlot() => Backend.ReleaseSlot(this);
+    public void ReleaseSlot() => Backend.Slots.Release(this);
+
+    public SlotGrant GetGrant(bool isReserved) => isReserved ? _reservedGrant ??= new SlotGrant(this, isReserved: true) : _grant;
 }

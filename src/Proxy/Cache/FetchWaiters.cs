@@ -24,7 +24,7 @@ internal sealed class FetchWaiters(EventLoop loop)
     {
         var pass = request.Waiting.Pass;
         var backend = request.Backend!;
-        if (backend.WaitingRoom is not { } room || backend.CountQueued(out _) == 0)
+        if (backend.WaitingRoom is not { } room || backend.Slots.CountQueued(out _) == 0)
             return long.MaxValue;
         var now = loop.UnixNow;
         var isValid = pass.IssuedAt != 0 && request.BackendRules!.PassCookie!.IsValid(pass, loop.Layers.Get<TicketKeyRing>(), now);

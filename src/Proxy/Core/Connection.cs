@@ -31,6 +31,7 @@ internal class Connection(EventLoop loop)
     private IStreamChannel? _stream;
     private Connection? _transport;   // the connection that carries the stream
     private IDatagramTransport? _datagrams;
+    private DeferredUncork? _deferredUncork;
 
     public EventLoop Loop => loop;
 
@@ -294,6 +295,9 @@ internal class Connection(EventLoop loop)
         _isCorked = false;
         Sockets.Flush(Fd);
     }
+
+    /// <summary>Calls <see cref="Uncork"/> at the end of this loop iteration.</summary>
+    public void ScheduleUncork() => (_deferredUncork ??= new DeferredUncork(this)).Schedule();
 
     /// <summary>
     /// Reads and discards a bounded amount of the available data. Returns true if the peer has closed or the connection has failed.

@@ -25,13 +25,6 @@ internal sealed class EventLoop
     private readonly List<IRecycler> _pendingRecycle = [];
     private List<IResumable> _yielded = [];
     private List<IResumable> _resumed = [];
-
-    // Wait for more events only if a batch has at least five events on average. Up to four events may come from a single client, and
-    // waiting would only delay that client.
-    private EventCoalescer _coalescer = new(minBatchSize: 5);
-    // The coalescer that is used while output is held back for batching. Its threshold is one lower than that of
-    // _coalescer, because the request whose response is being held back produces no further event.
-    private EventCoalescer _responseCoalescer = new(minBatchSize: 4);
     private readonly Lock _stopLock = new();    // a loop takes it only to wake the requests that wait for its response
     private bool _isStopped;
     private bool _stopping;
@@ -189,19 +182,8 @@ internal sealed class EventLoop
         _hasFaulted = false;
     }
 
-    /// <summary>Waits until there is work.</summary>
-    /// <returns>The number of events.</returns>
-    private int WaitForEvents()
-    {
-        if (_yielded.Count > 0)
-            return Epoll.Wait(0);
-        // Use a separate coalescer while output is held back, because the event rate then differs from the rate at other times.
-        var holdsBack = _pendingFlush.Count > 0;
-        ref var coalescer = ref holdsBack ? ref _responseCoalescer : ref _coalescer;
-        var count = coalescer.IsCoalescing ? Epoll.PollAfterDelay() : Epoll.Wait(holdsBack ? 0 : Wheel.TimeoutMilliseconds(Now));
-        coalescer.RecordBatch(count);
-        return count;
-    }
+    /// <summary>Waits until there is work, and returns the number of events.</summary>
+    private int WaitForEvents() => Epoll.Wait(_yielded.Count + _pendingFlush.Count > 0 ? 0 : Wheel.TimeoutMilliseconds(Now));
 
     private void Dispatch(ulong token, EpollEvents events)
     {

@@ -25,7 +25,7 @@ internal static class PassIssuer
         var loop = exchange.Backend!.Loop;
         var isInUse = WaitingRoomRule.IsInUse(visit, exchange, loop.Now);
         // A crawl that fills the queue opens no room as long as all browsers have passes.
-        var mayRenew = visit.Pass.IssuedAt != 0 && (isInUse || exchange.Backend.CountQueued(out _) > 0);
+        var mayRenew = visit.Pass.IssuedAt != 0 && (isInUse || exchange.Backend.Slots.CountQueued(out _) > 0);
         if (!(isInUse || mayRenew) || status >= 500 || request.BackendRules?.PassCookie is not { } cookie
             || writer.Overflowed || writer.Length + ReservedBytes > loop.Memory.HeadBuffer.Length)
         {

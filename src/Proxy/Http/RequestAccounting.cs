@@ -302,7 +302,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         var kind = session.Frontend.DescribeFailure(exchange, Math.Max(status, 0), outcome, isDenied);
         if (Route is { Settings.Site: not null } route && route.Name != kind.Backend)
             kind = kind with { Backend = route.Name, Server = "", IsLogin = exchange.Backend is not null };
-        var abandoned = outcome == SessionOutcome.QueueTimeout ? exchange.Backend?.CountAbandoned() ?? 0 : 0;
+        var abandoned = outcome == SessionOutcome.QueueTimeout ? exchange.Backend?.Slots.CountAbandoned() ?? 0 : 0;
         Loop.Frontends.Failures.Record(kind, _record.Id.GetOrCreate(), _headAt >= 0 ? _excerpt : default, abandoned: abandoned);
     }
 

@@ -57,7 +57,7 @@ internal static class WaitingRoomRule
         if (!room.HasRespondedAfter(hasJustArrived ? now - BurstMilliseconds : Math.Max(ticket.Since, now - BurstMilliseconds)))
             return stay;
 
-        var queued = ticket.Backend.CountQueued(out var slots);
+        var queued = ticket.Backend.Slots.CountQueued(out var slots);
         var seconds = visit.HasPriority ? GetBackOff(ticket.PassTime, loop) : MinRefreshSeconds;
         var maxAhead = Math.Max(slots, Math.Min((long)(seconds * room.Rate), MaxAhead));
         // The rate is a mean, but all slots can become free at once.

@@ -12,7 +12,7 @@ namespace HaActors.Proxy.Relay;
 /// Small reads are copied through the loop's input buffer. Long runs that need no parsing are spliced through a pipe, or read into a large
 /// buffer if either side has TLS or HTTP/2.
 /// </summary>
-internal sealed class Pump
+internal sealed partial class Pump
 {
     // The consecutive reads before yielding to other sessions.
     private const int TurnsBeforeYield = 8;
@@ -32,8 +32,7 @@ internal sealed class Pump
     private Connection? _sink;
     private bool _isOutputChunked;
     private BodyFilterChain? _filters;
-    private ReadOnlyMemory<byte> _content;
-    private IContentSource? _moreContent;
+    private ContentFeed _content;
     private int _fullReads;
     private int _moved;
     private bool _promisedMore;         // the sink holds bytes back for the next read
@@ -73,7 +72,7 @@ internal sealed class Pump
     public bool AwaitsTrailers => IsDrained && _sink?.Protocol is { UsesChunkedCoding: false, AwaitsEnd: true };
 
     /// <summary>True if the pump needs the next part from its <see cref="IContentSource"/>.</summary>
-    public bool AwaitsContent => _moreContent is { IsComplete: false } && _content.IsEmpty;
+    public bool AwaitsContent => _content.AwaitsNext;
 
     /// <summary>The bytes that sinks have accepted, including heads and chunked coding. It keeps growing over successive bodies.</summary>
     public long SentBytes { get; private set; }
@@ -109,20 +108,6 @@ internal sealed class Pump
         IsLast = NeedsOpenSource = false;
     }
 
-    /// <summary>Begins a body that is in memory. It may be larger than a buffer.</summary>
-    /// <param name="more">Supplies the rest of the body.</param>
-    public void BeginContent(ReadOnlyMemory<byte> content, Connection sink, IContentSource? more = null)
-    {
-        Begin(BodyKind.None, 0, sink, sink);
-        _input.UseContent();
-        _content = content;
-        _moreContent = more;
-        // A first part that is ready shares a packet with the head.
-        if (AwaitsContent && !AwaitsPipe)
-            _content = more!.TakeNext();
-        _input.IsAllRead = IsContentComplete;
-    }
-
     /// <summary>Continues to read the body of another pump, for <see cref="ConsumeInput"/>. That pump is left without a body.</summary>
     public void TakeInput(Pump other)
     {
@@ -148,60 +133,6 @@ internal sealed class Pump
         if (_input.IsTooLarge)
             State = PumpState.TooLarge;
     }
-
-    /// <summary>Prepares for <see cref="FillBuffer"/>.</summary>
-    /// <param name="consumed">The output of <see cref="ConsumeInput"/> so far. It is converted to plain content in place.</param>
-    /// <returns>Its new length.</returns>
-    public int BeginBuffering(BodyBuffer buffer, Span<byte> consumed)
-    {
-        Buffer = buffer;
-        return _input.DecodeChunks(consumed);
-    }
-
-    /// <summary>Reads while there is no sink. Returns true if the body has ended or failed, or the buffer is full.</summary>
-    public bool FillBuffer()
-    {
-        ExcessLength = 0;
-        for (var turn = 0; !IsDone && !IsAllRead && !Buffer!.IsFull; turn++)
-        {
-            State = turn < TurnsBeforeYield ? PumpState.Waiting : PumpState.Yielded;
-            if (!Source.Readable || State == PumpState.Yielded || !Buffer.TryMakeRoom())
-                return false;
-            var received = Source.Receive(Memory.Input[..Memory.BufferSize]);
-            if (received > 0)
-                Buffer.Add(ConsumeInput(LoopMemory.BufferMargin, received));
-            else
-                OnEmptyRead(received);
-        }
-
-        return true;
-    }
-
-    /// <summary>Keeps reading while the sink is full. If the sink uses chunked coding, call it before any input is consumed.</summary>
-    public void ReadAheadInto(BodyBuffer buffer)
-    {
-        Buffer = buffer;
-        _input.DecodeChunks();
-    }
-
-    /// <summary>Lets go of a source whose message has been read completely. Returns false if it has not, or holds trailers.</summary>
-    public bool TryReleaseSource()
-    {
-        if (!_input.IsAllRead || _input.End != MessageEnd.Complete || !_input.Trailers.IsEmpty)
-            return false;
-        ReleaseSource();
-        return true;
-    }
-
-    /// <summary>Continues with only the <see cref="Buffer"/>, which must have all the rest of the body.</summary>
-    public void ReleaseSource()
-    {
-        _input.Begin(BodyKind.None, 0, _sink!, _sink);
-        _input.UseContent();
-    }
-
-    /// <summary>Sends a buffered body as plain content, because its head now declares the length.</summary>
-    public void OmitFraming() => _isOutputChunked = false;
 
     /// <summary>Sets the sink of a body that began without one.</summary>
     /// <param name="consumed">The output of <see cref="ConsumeInput"/> so far. It is converted in place if the sink requires that.</param>
@@ -260,32 +191,6 @@ internal sealed class Pump
         Write(protocol.Encode(part, Source.Loop), IsLast && isLastData);
     }
 
-    /// <summary>Sends the next part of a body that began with <see cref="BeginContent"/>. Call <see cref="Run"/> afterwards.</summary>
-    /// <param name="head">The message's head, with its first part.</param>
-    public void DeliverContent(ReadOnlySpan<byte> head = default)
-    {
-        // Content that needs no encoding is sent with one call, straight from its store. A full socket leaves at most one buffer to copy.
-        if (_content.Length > Memory.BufferSize && IsVerbatim && _sink is { IsPlain: true, Writable: true })
-        {
-            _promisedMore = _moreContent is { IsComplete: false };
-            var result = _moreContent?.FindMemoryFile() is var (file, end)
-                ? _sink.SendFile(head, file, end - _content.Length, _content.Length)
-                : _sink.SendBoth(head, _content.Span, _promisedMore);
-            var sent = Math.Max(result, 0);
-            SentBytes += sent;
-            var sentOfHead = Math.Min(sent, head.Length);
-            head = head[sentOfHead..];
-            ConsumeContent(sent - sentOfHead);
-            if (_content.IsEmpty)
-                return;
-        }
-
-        var isBulk = head.IsEmpty && IsVerbatim && _sink!.Encrypts && Memory.CanRentBulkBuffer;
-        var data = ConsumeContent(Math.Min(_content.Length, isBulk ? LoopMemory.BulkBufferSize : Memory.BufferSize));
-        _promisedMore = (!_content.IsEmpty || AwaitsPipe) && _filters is null;
-        Deliver(data, head);
-    }
-
     /// <param name="isLast">See <see cref="Connection.Send"/>.</param>
     private void Write(ReadOnlySpan<byte> bytes, bool isLast)
     {
@@ -318,7 +223,7 @@ internal sealed class Pump
         if (_promisedMore && state != PumpState.Yielded && !AwaitsPipe)
         {
             _promisedMore = false;
-            _sink?.Uncork();
+            Uncork();
         }
 
         return state;
@@ -389,17 +294,11 @@ internal sealed class Pump
         _backlog.Release(Source);
         _filters = null;
         _content = default;
-        _moreContent = null;
     }
 
     private Connection Source => _input.Source;
 
     private LoopMemory Memory => Source.Loop.Memory;
-
-    // The head then waits in the socket, to share a packet with the content. If the disk is slow, the kernel sends it after 200 ms.
-    private bool AwaitsPipe => _content.IsEmpty && _moreContent is { PrefersPipe: true } && _sink is { IsPlain: true };
-
-    private bool IsContentComplete => _content.IsEmpty && _moreContent is not { IsComplete: false };
 
     /// <summary>True if content reaches the sink without being filtered or framed.</summary>
     private bool IsVerbatim => _filters is null && (!_isOutputChunked || _input.ForwardsChunks);
@@ -412,52 +311,6 @@ internal sealed class Pump
             return _input.End == MessageEnd.Pending ? PumpState.Waiting : PumpState.SourceBroken;
         _sink!.Protocol.WriteEnd(_input.Trailers);
         return PumpState.Finished;
-    }
-
-    private bool TryTakePipe()
-    {
-        _backlog.Release(Source);
-        if (!IsVerbatim || !_sink!.IsPlain || _moreContent!.TakePipe() is not { } pipe)
-            return false;
-        _backlog.Adopt(pipe);
-        _sink.LastActive = Source.Loop.Now;
-        _moved += pipe.Length;
-        _input.IsAllRead = IsContentComplete;
-        return true;
-    }
-
-    private bool TryTakeContent()
-    {
-        _content = _moreContent!.TakeNext();
-        State = _moreContent.HasFailed ? PumpState.SourceBroken : PumpState.Waiting;
-        if (!_content.IsEmpty)
-            _sink!.LastActive = Source.Loop.Now;
-        return !_content.IsEmpty;
-    }
-
-    private ReadOnlySpan<byte> ConsumeContent(int count)
-    {
-        var data = _content.Span[..count];
-        _content = _content[count..];
-        _input.IsAllRead = IsContentComplete;
-        _moved += count;
-        return data;
-    }
-
-    /// <summary>Returns false if the next part is still on the disk.</summary>
-    private bool TrySendBuffered()
-    {
-        var data = Buffer!.Take();
-        if (data.IsEmpty && Buffer.Count > 0)
-            return false;
-        // The rest of an upload is not read until its file has been sent, so that time is not the client's silence.
-        if (!Buffer.ReadsAhead && !IsAllRead)
-            Source.LastActive = Source.Loop.Now;
-        Replay?.Record(data);
-        _promisedMore = Buffer.Count > 0;
-        _isEndBuffered = false;
-        Deliver(data);
-        return true;
     }
 
     private void Copy()
@@ -479,9 +332,10 @@ internal sealed class Pump
             return;
         Replay?.Record(data);
         // After a read that filled the buffer, more data usually follows. Sending with MSG_MORE lets the kernel build segments of up to 64
-        // kB instead of 16 kB.
+        // kB instead of 16 kB. A stream's reads end with each frame, however much follows.
+        var expectsMore = _fullReads > 0 || (Source.IsStream && _input.Framing == BodyFraming.Length);
         if (!data.IsEmpty)
-            _promisedMore = _fullReads > 0 && !_input.IsAllRead && _filters is null;
+            _promisedMore = expectsMore && !_input.IsAllRead && _filters is null;
         if (_input.Framing != BodyFraming.UntilClose || !IsVerbatim)
         {
             Deliver(data);
@@ -492,40 +346,6 @@ internal sealed class Pump
         Write(data, IsLast && Source.HungUp && received < max && Source.IsPlain);
         if (received < max && Source.EndsAfterShortRead && !IsBlocked && !IsDone)
             OnEmptyRead(0);
-    }
-
-    /// <summary>Reads once while the sink is full, if that is wanted. A failure of the source is reported after its data.</summary>
-    private bool TryReadAhead()
-    {
-        if (_input.IsAllRead || _isFailureBuffered || !Source.Readable)
-            return false;
-        // A copy may go on without the sink, so it must have seen all that was read.
-        var ahead = _filters?.ReadAhead is { IsCopying: true } copying ? copying : null;
-        if (!(ahead?.IsWanted ?? (Buffer is { ReadsAhead: true, IsFull: false } && Buffer.TryMakeRoom())))
-            return false;
-        var received = Source.Receive(Memory.Input[..Memory.BufferSize]);
-        if (received < 0 && Connection.WouldBlock())
-        {
-            Source.Readable = false;
-            return false;
-        }
-
-        _isFailureBuffered = received < 0 || (received == 0 && _input.Framing is not (BodyFraming.Frames or BodyFraming.UntilClose));
-        if (_isFailureBuffered)
-            return false;
-        var data = ConsumeInput(LoopMemory.BufferMargin, received);
-        _input.IsAllRead |= received == 0;
-        if (IsDone)
-            return true;
-        if (ahead is not null)
-        {
-            ahead.Add(data, _input.IsAllRead);
-            return true;
-        }
-
-        Buffer!.Add(data);
-        _isEndBuffered = _input.IsAllRead;
-        return true;
     }
 
     /// <summary>Reads a long run of bytes that need no parsing into the backlog. Returns false if the pump must copy instead.</summary>
@@ -569,6 +389,15 @@ internal sealed class Pump
         StopIfAbandoned();
     }
 
+    // Each frame of a stream runs the pump, and one read of the stream's connection has several frames.
+    private void Uncork()
+    {
+        if (Source.IsStream && _input.Framing != BodyFraming.Content)
+            _sink?.ScheduleUncork();
+        else
+            _sink?.Uncork();
+    }
+
     private void StopIfAbandoned()
     {
         if (NeedsOpenSource && _input.IsAllRead && !Source.IsStream && Sockets.HasPeerClosed(Source.Fd))
@@ -582,7 +411,7 @@ internal sealed class Pump
         if (wouldBlock)
         {
             State = PumpState.Waiting;
-            _sink?.Uncork();
+            Uncork();
         }
         else if (received == 0 && _input.Framing is BodyFraming.UntilClose or BodyFraming.Frames)
         {
