@@ -40,6 +40,7 @@ internal sealed class SitesOnPage : IDisposable
     public async Task CheckTrafficAsync(BrowserSession alice)
     {
         await alice.WaitForTextAsync(Row("shop"), "valid until");
+        await alice.WaitForTextAsync("#certificates tbody", "shop.example.com");
         await alice.WaitForTextAsync(Row("blog"), "1/1 up");
         Request("h1", $"{Shop}/cart?token=secret[1-3]");
         Request("h3", "https://store.example.com:8443/cart?token=secret[1-4]");
@@ -133,6 +134,7 @@ internal sealed class SitesOnPage : IDisposable
         await alice.ClickButtonAsync("1 h");
         await alice.WaitForTextAsync(Row("blog"), "silenced");
         Assert.Contains("alerts about blog.example.com", Pbm("alerts", "show"));
+        _site.Await("h3 has the silence", () => _site.Lab.GetNode("h3").Pbm("alerts", "show").Output.Contains("alerts about blog"));
         await alice.OpenAsync("site", "blog.example.com");
         await alice.ClickButtonAsync("End the silence");
         await alice.WaitForAbsenceAsync(Row("blog"), "silenced");

@@ -22,7 +22,8 @@ internal sealed class TopConsole(NodeConsole console)
     public Task<CommandResult> ShowAsync(TopSubject subject, string site, string by, string count, string output) =>
         console.ExecuteAsync(output, async format =>
         {
-            if (site.Length > MaxSiteLength || site.Contains('/') || (site.Contains(':') && !site.EndsWith(']')))
+            var isSite = console.Settings.Sites.Any(each => each.Hosts.Contains(site, StringComparer.OrdinalIgnoreCase));
+            if (!isSite && (site.Length > MaxSiteLength || site.Contains('/') || (site.Contains(':') && !site.EndsWith(']'))))
                 return new CommandResult(false, $"-site {site}: must be a host name, without scheme, port or path");
             if (!Orders.TryGetValue(by, out var order))
                 return new CommandResult(false, $"-by {by}: must be requests, latency or errors");

@@ -4,6 +4,7 @@ using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Host.Admin.Commands;
+using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 
 namespace HaActors.Host.Admin.Maintenance;
@@ -23,11 +24,18 @@ internal sealed class MaintenancePreview(NodeConsole console)
 
     private static readonly StatusMessages.Maintenance Unchanged = new([], []);
 
-    public async Task<Impact> OfServerDrainAsync(string address)
+    public Task<Impact> OfServerDrainAsync(string address) => OfServersAsync(console.Names.SelectAddress(address));
+
+    /// <summary>For the servers that <see cref="ServiceMap.SelectServers"/> selects.</summary>
+    public Task<Impact> OfServersAsync(string backend, string server) => OfServersAsync(console.Names.SelectServers(backend, server));
+
+    public Task<Impact> OfMoveAsync(string vip, string node) => CompareAsync(Unchanged with { Moves = Unchanged.Moves.Add(vip, node) });
+
+    public async Task<Impact> OfClosedFrontendAsync(string frontend)
     {
-        var servers = console.Names.SelectAddress(address).Select(each => new ServerName(each.Backend, each.Server.Name));
-        var planned = Unchanged with { Servers = [.. servers] };
-        return (await CompareAsync(planned)).With(await DescribeWritersAsync(planned.Servers));
+        var names = (await console.GetServiceAsync()).Entries
+            .Where(entry => entry.State != EntryState.Closed && entry.Frontends.Contains(frontend)).Select(entry => entry.Name);
+        return new Impact(DescribeOutage(NameList.Format(names.DefaultIfEmpty($"frontend {frontend}")), []), IsOutage: true);
     }
 
     public async Task<Impact> OfNodeDrainAsync(string node)
@@ -45,6 +53,12 @@ internal sealed class MaintenancePreview(NodeConsole console)
     {
         var lost = await CompareAsync(new StatusMessages.Maintenance(await ListServersAsync(node), await FindMovesAsync("lose", node)));
         return lost.With(await DescribeKeptAsync(node, "They end with that node."));
+    }
+
+    private async Task<Impact> OfServersAsync(IEnumerable<(string Backend, ServerSettings Server)> servers)
+    {
+        var planned = Unchanged with { Servers = [.. servers.Select(each => new ServerName(each.Backend, each.Server.Name))] };
+        return (await CompareAsync(planned)).With(await DescribeWritersAsync(planned.Servers));
     }
 
     /// <summary>Announces the end of the sessions of each drained Galera writer that another server can replace.</summary>

@@ -24,6 +24,7 @@ internal sealed class LiveStream(string node, LiveFeed feed, CsrfGuard guard, Ev
         }
 
         var hello = new { node, user = CsrfGuard.UserOf(context), token = guard.IssueToken(context) };
+        var isOperator = context.User.IsInRole(PageAuthentication.Operator);
         context.Response.ContentType = "text/event-stream";
         context.Response.Headers.CacheControl = "no-store";
         // Turns off buffering in an nginx reverse proxy.
@@ -33,7 +34,7 @@ internal sealed class LiveStream(string node, LiveFeed feed, CsrfGuard guard, Ev
         {
             await SendAsync(context, "hello", JsonSerializer.SerializeToUtf8Bytes(hello), end.Token);
             await foreach (var (name, json) in feed.FollowAsync(end.Token))
-                await SendAsync(context, name, json, end.Token);
+                await SendAsync(context, name, isOperator ? json : Issuers.Remove(json), end.Token);
         }
         catch (OperationCanceledException)
         {

@@ -1,9 +1,11 @@
 using System.Net;
+using System.Text.RegularExpressions;
 using HaActors.Actors.Admin;
 using HaActors.Actors.Alerts;
 using HaActors.Config;
 using HaActors.Host.Admin.Api;
 using HaActors.Host.Admin.Commands;
+using HaActors.Host.Admin.Maintenance;
 using HaActors.Host.Admin.Management;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -14,7 +16,7 @@ namespace HaActors.Host.Admin.Web.Live;
 /// Handles the live page's commands. <c>POST /order/NAME?…</c> runs the equivalent <c>pbm</c> command as the logged-in user. Thread-safe.
 /// </summary>
 /// <param name="console">Returns null while the node is not in service.</param>
-internal sealed class PageCommands(Func<NodeConsole?> console, Func<AlertTable?> alerts, CsrfGuard guard, EventTally tally)
+internal sealed partial class PageCommands(Func<NodeConsole?> console, Func<AlertTable?> alerts, CsrfGuard guard, EventTally tally)
 {
     public void MapEndpoints(WebApplication app)
     {
@@ -46,7 +48,7 @@ internal sealed class PageCommands(Func<NodeConsole?> console, Func<AlertTable?>
     private Task QueryAsync(HttpContext context, PbmCommand command) =>
         command.Level == PbmLevel.User || context.User.IsInRole(PageAuthentication.Operator)
             ? RunAsync(context, command, issuer: "")
-            : WriteResponseAsync(context, StatusCodes.Status403Forbidden, "To see this, log in (see ha.admin.http.auth).");
+            : WriteResponseAsync(context, StatusCodes.Status403Forbidden, "Only the logins in ha.admin.http.auth may see this.");
 
     private async Task ExecuteAsync(HttpContext context, PbmCommand command)
     {
@@ -57,14 +59,46 @@ internal sealed class PageCommands(Func<NodeConsole?> console, Func<AlertTable?>
             return;
         }
 
+        if (GetQueryValue(context, "ask") == "yes" && console() is { } node)
+        {
+            var preview = await node.ExecuteAsync(() => PreviewAsync(new MaintenancePreview(node), command, context));
+            if (!preview.Ok)
+            {
+                await WriteResponseAsync(context, StatusCodes.Status428PreconditionRequired, preview.Text);
+                return;
+            }
+        }
+
         await RunAsync(context, command, $"{CsrfGuard.UserOf(context)} from {AddressOf(context)}");
+    }
+
+    /// <summary>Fails if the command would leave a site, service or frontend without service.</summary>
+    private static async Task<CommandResult> PreviewAsync(MaintenancePreview preview, PbmCommand command, HttpContext context)
+    {
+        var withdraws = Get("state") is "drain" or "maint" || (int.TryParse(Get("weight"), out var weight) && weight == 0);
+        var impact = command.PageName switch
+        {
+            "server" when withdraws => await preview.OfServersAsync(Get("backend"), Get("server")),
+            "frontend" when withdraws => await preview.OfClosedFrontendAsync(Get("frontend")),
+            "drain" => await preview.OfNodeDrainAsync(Get("node")),
+            "move" => await preview.OfMoveAsync(Get("vip"), Get("node")),
+            _ => new Impact("", IsOutage: false),
+        };
+        return new CommandResult(!impact.IsOutage, impact.Text);
+
+        string Get(string name) => GetQueryValue(context, name);
     }
 
     private Task RunAsync(HttpContext context, PbmCommand command, string issuer)
     {
         var switches = command.Arguments
             .Select(each => (each.Switches[0], each == Argument.Output ? "json" : GetQueryValue(context, each.Name)));
-        return RespondAsync(context, node => command.RunAsync(Manage(node, issuer), switches, _ => { }, context.RequestAborted));
+        return RespondAsync(context, async node =>
+        {
+            // The page has fields instead of the command line's flags.
+            var result = await command.RunAsync(Manage(node, issuer), switches, _ => { }, context.RequestAborted);
+            return result.Ok ? result : result with { Text = Flag().Replace(result.Text, "") };
+        });
     }
 
     private ManagedNode Manage(NodeConsole node, string issuer)
@@ -77,7 +111,8 @@ internal sealed class PageCommands(Func<NodeConsole?> console, Func<AlertTable?>
     {
         var result = console() is { } node ? await query(node) : new CommandResult(false, "this node is not in service yet");
         RestApi.AddWarning(context.Response, result);
-        await WriteResponseAsync(context, result.Ok ? StatusCodes.Status200OK : StatusCodes.Status409Conflict, result.Text);
+        var text = context.User.IsInRole(PageAuthentication.Operator) ? result.Text : Issuers.Remove(result.Text);
+        await WriteResponseAsync(context, result.Ok ? StatusCodes.Status200OK : StatusCodes.Status409Conflict, text);
     }
 
     private static async Task WriteResponseAsync(HttpContext context, int status, string text)
@@ -91,4 +126,7 @@ internal sealed class PageCommands(Func<NodeConsole?> console, Func<AlertTable?>
         context.Connection.RemoteIpAddress is { IsIPv4MappedToIPv6: true } mapped ? mapped.MapToIPv4() : context.Connection.RemoteIpAddress;
 
     private static string GetQueryValue(HttpContext context, string name) => context.Request.Query[name].ToString();
+
+    [GeneratedRegex(@"(?<=^|\s)--?(?=[a-z])")]
+    private static partial Regex Flag();
 }

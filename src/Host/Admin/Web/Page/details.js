@@ -4,7 +4,7 @@ import { errorContent, frontendConfiguration, loadErrors, routeContent } from '.
 import { incidentContent, loadHistory, loadIncidents } from './history.js';
 import { facts, html, showRows, subject } from './html.js';
 import { backendTitle, serverTitle, titleOfKey } from './names.js';
-import { mayAct, order, orderButton as button, table } from './orders.js';
+import { announce, mayAct, order, orderButton as button, table } from './orders.js';
 import { loadRankings, rankingContent } from './rankings.js';
 import { addressState, backendSummary, serverLook, serverState, serversByAddress } from './servers.js';
 import { siteContent, stateLook } from './sites.js';
@@ -14,7 +14,9 @@ import { nodeLook, nodesOf, nodeWord } from './views.js';
 
 const dialog = document.querySelector('#details');
 const body = document.querySelector('#details-body');
-const readOnly = html`<p class="quiet">Read-only: changes require a login from <code>ha.admin.http.auth</code>.</p>`;
+const notice = document.querySelector('#notice');
+const readOnly = () =>
+  html`<p class="quiet">${state.user ? 'Your login is read-only.' : html`Read-only: changes require a login from <code>ha.admin.http.auth</code>.`}</p>`;
 
 let shown;   // { kind, name, more }: what the dialog is about, and what was asked for it alone
 
@@ -22,19 +24,20 @@ export async function showDetails(kind, name) {
   shown = { kind, name };
   body.replaceChildren();
   body.shownRows = undefined;
+  notice.hidden = true;
   refreshDetails();
   if (!dialog.open) dialog.showModal();
-  const about = shown;
-  about.more = await questions[kind]?.(name);
-  if (about === shown) refreshDetails();
+  await reloadDetails();
 }
 
-export function showKeys() {
-  shown = { kind: 'keys', name: 'Keys' };
-  body.replaceChildren();
-  body.shownRows = undefined;
-  refreshDetails();
-  dialog.showModal();
+export const showKeys = () => showDetails('keys', 'Keys');
+
+// Fetches again what the open dialog does not get from the stream.
+export async function reloadDetails() {
+  const about = shown;
+  if (!about) return;
+  about.more = await questions[about.kind]?.(about.name);
+  if (about === shown) refreshDetails();
 }
 
 export function refreshDetails() {
@@ -60,7 +63,7 @@ const questions = {
   node: node => table('plan.json', state.tables.nodes[node]?.drained ? { join: node } : { drain: node }),
 };
 
-const actions = (...buttons) => mayAct() ? html`<p class="actions">${buttons}</p>` : readOnly;
+const actions = (...buttons) => mayAct() ? html`<p class="actions">${buttons}</p>` : readOnly();
 
 const contents = {
   errors: errorContent,
@@ -113,8 +116,8 @@ const contents = {
       service ? [causeContent(name, service.state, stateLook(service)), silenceContent(name)] : '',
       facts([['Sessions', row.sessions ?? 0], ['Rate', `${row.rate ?? 0}/s`], ['Closed on', row.closed ?? ''], ['So far', row.total ?? 0], ['Errors', `${row.failedLately ?? 0} recently, ${row.failed ?? 0} so far`]]),
       frontendConfiguration(name, more),
-      actions(row.closed ? button('frontend', { frontend: name, state: 'ready' }, 'Open') : '', button('frontend', { frontend: name, state: 'drain' }, 'Close')),
-      html`<small>Applies to all nodes. A closed frontend accepts no new connections; existing ones continue.</small>`,
+      actions(row.closed ? button('frontend', { frontend: name, state: 'ready' }, 'Accept new connections') : '',
+        button('frontend', { frontend: name, state: 'drain' }, 'Refuse new connections', 'danger'), html`<small>On all nodes. Existing connections continue.</small>`),
     ];
   },
 
@@ -156,30 +159,52 @@ function siteBackends(site) {
     .map(([backend, own]) => html`<div class="pool">${backendSummary(state.tables, backend, own)}${serverList(own, serverTitle)}</div>`);
 }
 
+const serverCommands = { ready: 'Put in service', drain: 'Drain: no new clients', maint: 'Maintenance: no clients' };
+
 function serverActions(backend, server, scope = '') {
   const which = { backend, server };
-  return mayAct() ? html`<p class="actions">${['ready', 'drain', 'maint'].map(state => button('server', { ...which, state }, { ready: 'Ready', drain: 'Drain', maint: 'Maintenance' }[state]))}
-    <label>Weight <input name="weight" inputmode="numeric" pattern="[0-9]+|configured" placeholder="0-256" size="8"></label>${button('server', which, 'Set', 'weight')}
+  return mayAct() ? html`<p class="actions">${['ready', 'drain', 'maint'].map(state => button('server', { ...which, state }, serverCommands[state]))}
+    <label>Weight <input name="weight" inputmode="numeric" pattern="[0-9]+|configured" placeholder="0-256" size="8"></label>${button('server', which, 'Set weight', 'weight')}
     ${button('kill', which, `End its sessions through ${state.node}`, 'danger')}</p>
-    <small>${scope}Drain: no new clients. Maintenance: none at all. On all nodes, until it is set again.</small>` : readOnly;
+    <small>${scope}On all nodes, until it is set again.</small>` : readOnly();
 }
 
-body.addEventListener('click', async event => {
-  const button = event.target.closest('button[data-order]');
-  if (!button) return;
-  if (button.className === 'danger' && button.dataset.sure === undefined) {
-    button.dataset.sure = '';
-    button.textContent = 'Confirm: close the sessions';
-    return;
-  }
+// The notice is inside the dialog, because a modal dialog covers everything else.
+function showNotice(text, ...buttons) {
+  notice.innerHTML = html`<p>${text}</p><p class="actions">${buttons}</p>`;
+  notice.hidden = false;
+  notice.querySelector('.cancel')?.focus();
+}
 
-  const parameters = JSON.parse(button.dataset.with);
-  if (button.className === 'weight') parameters.weight = body.querySelector('input[name=weight]').value;
-  button.disabled = true;
+function askConsent(text, { dataset, textContent }, parameters) {
+  const consent = button(dataset.order, { ...parameters, ask: 'no' }, `${textContent.split(':')[0]} anyway`, 'danger');
+  showNotice(text, html`<button class="cancel">Cancel</button>`, consent);
+}
+
+async function execute(pressed) {
+  const parameters = JSON.parse(pressed.dataset.with);
+  if (pressed.className === 'weight') parameters.weight = body.querySelector('input[name=weight]').value;
+  if (pressed.dataset.order === 'kill' && !parameters.ask) return askConsent('This closes the open sessions immediately.', pressed, parameters);
+
+  pressed.disabled = true;
   const about = shown;
-  if (await order(button.dataset.order, parameters) && about === shown) dialog.close();
-  button.disabled = false;
-  if (button.dataset.order.endsWith('silence')) await loadHistory();
+  const { ok, text, isQuestion } = await order(pressed.dataset.order, parameters);
+  pressed.disabled = false;
+  if (about !== shown) return ok || announce(text);
+  if (ok) dialog.close();
+  else if (isQuestion) askConsent(text, pressed, parameters);
+  else showNotice(text);
+  if (pressed.dataset.order.endsWith('silence')) await loadHistory();
+}
+
+dialog.addEventListener('click', event => {
+  if (event.target.matches('.cancel')) notice.hidden = true;
+  else if (event.target.matches('button[data-order]')) execute(event.target);
+});
+body.addEventListener('keydown', event => {
+  if (event.key !== 'Enter' || event.target.name !== 'weight') return;
+  event.preventDefault();
+  execute(body.querySelector('button.weight'));
 });
 dialog.addEventListener('click', event => { if (event.target === dialog) dialog.close(); });
 dialog.addEventListener('close', () => { shown = undefined; });

@@ -2,14 +2,15 @@
 // bookmarked.
 import { incidentRows, loadHistory, past, silenceFindings } from './history.js';
 import { html, showRows, subject } from './html.js';
-import { follow, silentFor, state } from './stream.js';
-import { exact, since, spoken, tick } from './time.js';
+import { mayAct } from './orders.js';
+import { follow, staleness, state } from './stream.js';
+import { exact, since, tick } from './time.js';
 import { serverHead, serverRows } from './servers.js';
 import { serviceHead, serviceRows, siteHead, siteRows } from './sites.js';
 import { alignGraphs, frontendHead, frontendRows } from './traffic.js';
 import { addressHead, addressRows, eventRows, sourceHead, sourceRows, versionText } from './views.js';
 import { certificateHead, certificateRows } from './certificates.js';
-import { refreshDetails, showDetails, showKeys } from './details.js';
+import { refreshDetails, reloadDetails, showDetails, showKeys } from './details.js';
 
 const $ = selector => document.querySelector(selector);
 const [filter, problems, pause] = [$('#filter'), $('#problems'), $('#pause')];
@@ -20,6 +21,7 @@ const isOn = button => button.ariaPressed === 'true';
 let pausedAt = 0;
 
 function render() {
+  showVerdict();
   if (!isOn(pause)) showAll();
   showSource();
   tick();
@@ -27,7 +29,7 @@ function render() {
 
 function showAll() {
   const { tables } = state;
-  showVerdict([...byRank(tables.verdict), ...silenceFindings()]);
+  $('#route').hidden = !mayAct();
   const wanted = filter.value.trim().toLowerCase();
   const fits = row => (!isOn(problems) || row.problem) && matches(row, wanted);
   alignGraphs(tables);
@@ -79,9 +81,11 @@ const findingPart = finding => html`<span data-level="${finding.level ?? 0}" tit
 const headerCauses = 2;
 
 // The header has three items at most: the two worst causes, and the counts of what is served. A section lists the other causes.
-function showVerdict(findings) {
-  const silent = silentFor();
-  if (silent || state.problem) findings = [{ level: 3, text: silent ? `no answer from ${state.node || 'this node'} for ${spoken(silent)}` : state.problem }, ...findings];
+// Neither a pause nor a lost connection leaves an old status there.
+function showVerdict() {
+  const stale = staleness();
+  const findings = stale ? [stale] : [...byRank(state.tables.verdict), ...silenceFindings()];
+  document.body.classList.toggle('stale', Boolean(stale));
   if (findings.length === 0) return;
   const level = Math.max(...findings.map(finding => finding.level ?? 0));
   const counts = findings.filter(finding => finding.isCount);
@@ -93,8 +97,8 @@ function showVerdict(findings) {
   $('#verdict').classList.toggle('summed', causes[0]?.kind === 'headline');
   showOtherCauses(causes.slice(headerCauses));
   // Announce the findings to screen readers, but only when the text changes rather than on every update.
-  const words = findings.map(finding => finding.text).join(', ');
-  if (!silent && $('#heard').textContent !== words) $('#heard').textContent = words;
+  const words = stale ? 'No current data' : findings.map(finding => finding.text).join(', ');
+  if ($('#heard').textContent !== words) $('#heard').textContent = words;
   if ($('#verdict').dataset.level === String(level)) return;
   $('#verdict').dataset.level = level;
   $('link[rel=icon]').href = `data:image/svg+xml,${encodeURIComponent(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 8 8"><circle cx="4" cy="4" r="4" fill="${colours[level]}"/></svg>`)}`;
@@ -123,7 +127,7 @@ function findingText({ kind, subjects = '', titles = '', text: words, since: tim
 }
 
 function showSource() {
-  const worst = byRank(state.tables.verdict).find(finding => finding.level >= 2);
+  const worst = staleness() ?? byRank(state.tables.verdict).find(finding => finding.level >= 2);
   document.title = `${worst ? `${worst.text} – ` : ''}${state.node} – HaActors`;
   $('#source').textContent = isOn(pause) ? `paused since ${exact(pausedAt).slice(11, 19)}`
     : [`as ${state.node} sees it`, state.user || 'read-only', versionText(state.tables)].filter(Boolean).join(', ');
@@ -142,16 +146,15 @@ function keep() {
   if (past.period === 'month') chosen.set('period', 'month');
   history.replaceState(null, '', chosen.size ? `#${chosen}` : location.pathname);
   showAll();
-  showSource();
-  tick();
+  render();
 }
 
 // The next request waits for this one, and for longer if the node is slow.
 async function refreshHistory() {
   const started = performance.now();
   try {
-    if (document.hidden || isOn(pause)) return;
-    await loadHistory();
+    if (document.hidden || isOn(pause) || staleness()) return;
+    await Promise.all([loadHistory(), reloadDetails()]);
   } finally {
     setTimeout(refreshHistory, Math.min(Math.max(historyInterval, 50 * (performance.now() - started)), 4 * historyInterval));
   }

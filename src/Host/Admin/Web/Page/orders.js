@@ -1,6 +1,8 @@
 // Sends operator commands to the node. The CSRF token proves to the node that a command comes from this page.
 import { html } from './html.js';
-import { state } from './stream.js';
+import { state, urlOf } from './stream.js';
+
+const needsConsent = 428;
 
 export const mayAct = () => state.token !== '';
 
@@ -8,35 +10,37 @@ export const mayAct = () => state.token !== '';
 export const orderButton = (name, parameters, text, look = '') =>
   html`<button data-order="${name}" data-with="${JSON.stringify(parameters)}" class="${look}">${text}</button>`;
 
+// Returns { ok, text, isQuestion }. With ask=yes, the node first reports an outage that the command would cause, and changes nothing.
 export async function order(name, parameters) {
   const headers = { 'X-HaActors-Token': state.token };
-  const [ok, text] = await ask(`order/${name}?${new URLSearchParams(parameters)}`, { method: 'POST', headers });
-  say(text, ok);
-  return ok;
+  const { ok, status, text, warning } = await send(`order/${name}?${new URLSearchParams({ ask: 'yes', ...parameters })}`, { method: 'POST', headers });
+  if (ok) announce([text, warning].filter(Boolean).join(' '));
+  return { ok, text, isQuestion: status === needsConsent };
 }
 
 // Fetches a table with a single request. Returns its rows, or the reason why they are not available.
 export async function table(path, parameters) {
-  const [ok, text, warning] = await ask(`${path}?${new URLSearchParams(parameters)}`);
+  const { ok, text, warning } = await send(`${path}?${new URLSearchParams(parameters)}`);
   return ok ? { rows: JSON.parse(text), warning } : { rows: [], problem: text };
 }
 
-async function ask(path, options) {
+async function send(path, options) {
   try {
-    const answer = await fetch(path, options);
-    return [answer.ok, await answer.text(), answer.headers.get('X-Warning')];
+    const response = await fetch(urlOf(path), options);
+    const isPage = response.headers.get('Content-Type')?.includes('html');
+    const text = (!isPage && await response.text()) || `status ${response.status}`;
+    return { ok: response.ok && !isPage, status: response.status, text, warning: response.headers.get('X-Warning') };
   } catch {
-    return [false, `${state.node} does not answer`];
+    return { ok: false, text: `${state.node} does not respond` };
   }
 }
 
 let hiding;
 
-function say(text, ok) {
+export function announce(text) {
   const said = document.querySelector('#said');
   said.textContent = text;
-  said.className = ok ? 'good' : 'bad';
   said.hidden = false;
   clearTimeout(hiding);
-  hiding = setTimeout(() => { said.hidden = true; }, ok ? 6000 : 15000);
+  hiding = setTimeout(() => { said.hidden = true; }, 6000);
 }

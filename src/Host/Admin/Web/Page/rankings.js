@@ -8,6 +8,7 @@ const rankings = [
   ['Slowest paths', 'paths', 'latency'],
   ['Most failing paths', 'paths', 'errors'],
   ['Busiest clients', 'clients', 'requests'],
+  ['Most failing clients', 'clients', 'errors'],
 ];
 
 export const loadRankings = (site = '') => Promise.all(rankings.map(async ([title, kind, by]) =>

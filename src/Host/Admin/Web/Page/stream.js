@@ -1,59 +1,91 @@
 // Holds the cluster state as the serving node sees it, and keeps it up to date from that node's server-sent events.
-import { setClock } from './time.js';
+import { setClock, spoken } from './time.js';
 
-const silence = 15000;          // the node says something every 5 s
-const again = 3000;
-const glance = 60000;           // between two looks of a tab that nobody sees: browsers open six connections to a host, for all tabs together
-const mostEvents = 500;
+const maxSilence = 15000;       // the node sends a frame every 5 s
+const retryDelay = 1000;
+const connectTime = 3000;       // a new connection normally has its first frame by then
+const hiddenInterval = 60000;   // a hidden tab only polls, because browsers open six connections to a host for all tabs together
+const maxEvents = 500;
 
-export const state = { node: '', user: '', token: '', problem: '', tables: {}, events: [] };
+export const state = { node: '', user: '', token: '', problem: '', isLoggedOut: false, tables: {}, events: [] };
 
-let source;
-let connected = 0;
-let heard = Date.now();
-let tell = () => {};
+// fetch() rejects a relative URL if the page's own has a password.
+export const urlOf = path => new URL(path, location.origin + location.pathname);
+
+let connection;         // the AbortController of the open stream
+let connectedAt = 0;
+let receivedAt = Date.now();
+let lostAt = 0;         // the first failure since the last frame
+let failure = '';
+let onChange = () => {};
 
 export function follow(changed) {
-  tell = changed;
+  onChange = changed;
   connect();
-  setInterval(watch, 1000);
-  document.addEventListener('visibilitychange', () => {
-    if (!document.hidden && !source) connect();
-  });
+  setInterval(watch, retryDelay);
+  document.addEventListener('visibilitychange', watch);
 }
 
-// Returns the milliseconds since the last message from the node if it has been silent for too long, and 0 otherwise.
-export function silentFor() {
-  const quiet = Date.now() - heard;
-  return source && Date.now() - connected > again && quiet > silence ? quiet : 0;
-}
-
-function connect() {
-  source?.close();
-  connected = Date.now();
-  source = new EventSource('live');
-  source.addEventListener('hello', event => Object.assign(state, JSON.parse(event.data)));
-  source.addEventListener('whole', event => { state.tables = {}; merge(event); });
-  source.addEventListener('changes', merge);
+// Returns the finding that replaces all others while the tables are not current. Only a frame ends it; a new connection does not.
+export function staleness() {
+  const now = Date.now();
+  const age = now - receivedAt;
+  if (state.isLoggedOut) return { level: 3, text: `No data for ${spoken(age)}: the login has ended. Reload the page to log in again` };
+  if (lostAt && now - lostAt >= connectTime) return { level: 3, text: `No data for ${spoken(age)}: ${state.node || 'this node'} ${failure}` };
+  if (age > maxSilence && !document.hidden) return { level: 2, text: `No data for ${spoken(age)}: connecting` };
+  return state.problem ? { level: 3, text: `No current data: ${state.problem}` } : undefined;
 }
 
 function watch() {
   const now = Date.now();
-  if (!source) {
-    if (now - heard > glance) connect();
-  } else if (document.hidden && heard > connected) {
-    source.close();
-    source = undefined;
-  } else if (now - connected > again && source.readyState === EventSource.CLOSED || now - Math.max(heard, connected) > silence) {
-    connect();
-  }
-
-  if (silentFor()) tell();
+  if (connection && now - Math.max(receivedAt, connectedAt) > maxSilence) disconnect('does not respond', Math.max(receivedAt, connectedAt));
+  else if (connection && document.hidden && receivedAt > connectedAt) disconnect();
+  const isDue = now - connectedAt >= (document.hidden && !lostAt ? hiddenInterval : retryDelay);
+  if (!connection && isDue && !state.isLoggedOut) connect();
+  if (staleness()) onChange();
 }
 
-function merge(event) {
-  const news = JSON.parse(event.data);
-  heard = Date.now();
+function disconnect(reason, since = Date.now()) {
+  connection.abort();
+  connection = undefined;
+  if (!reason) return;
+  failure = reason;
+  lostAt ||= since;
+}
+
+// Unlike EventSource, fetch() reveals the status of a response, which tells an ended login from a stopped node.
+async function connect() {
+  const own = connection = new AbortController();
+  connectedAt = Date.now();
+  let reason = 'does not respond';
+  try {
+    const response = await fetch(urlOf('live'), { signal: own.signal, cache: 'no-store', headers: { Accept: 'text/event-stream' } });
+    state.isLoggedOut = response.status === 401;
+    if (response.ok) await readEvents(response.body.pipeThrough(new TextDecoderStream()).getReader());
+    else reason = `cannot be reached (status ${response.status})`;
+  } catch (error) {
+    if (!own.signal.aborted) console.warn(error);
+  }
+
+  if (connection === own) disconnect(reason);
+}
+
+async function readEvents(reader) {
+  let rest = '';
+  for (let part; !(part = await reader.read()).done;) {
+    const events = (rest + part.value).split('\n\n');
+    rest = events.pop();
+    for (const [, name, data] of events.map(event => /^event: (\w+)\ndata: (.*)$/s.exec(event) ?? [])) {
+      if (name === 'whole') state.tables = {};
+      if (name === 'hello') Object.assign(state, JSON.parse(data));
+      else if (name) merge(JSON.parse(data));
+    }
+  }
+}
+
+function merge(news) {
+  receivedAt = Date.now();
+  lostAt = 0;
   setClock(news.now);
   if (news.problem !== undefined) state.problem = news.problem;
   for (const [name, { set = {}, gone = [] } = {}] of Object.entries(news).filter(([, table]) => table?.set)) {
@@ -63,7 +95,7 @@ function merge(event) {
   }
 
   if (news.events) remember(news.events);
-  tell();
+  onChange();
 }
 
 // Adds events to the list and skips duplicates, because a restarted node sends earlier events again.
@@ -72,5 +104,5 @@ function remember(events) {
   const known = new Set(state.events.map(id));
   state.events = [...state.events, ...events.filter(event => !known.has(id(event)))]
     .sort((a, b) => a.time < b.time ? -1 : a.time > b.time ? 1 : 0)
-    .slice(-mostEvents);
+    .slice(-maxEvents);
 }

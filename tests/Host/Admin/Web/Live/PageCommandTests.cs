@@ -85,7 +85,7 @@ public sealed class PageCommandTests : IAsyncLifetime
         Assert.Equal((HttpStatusCode.Conflict, "there is no such thing"), await SendCommandAsync(Move, await TokenAsync()));
         Assert.IsType<AdminMessages.MoveVip>(NextReceived());
         var (status, text) = await SendCommandAsync("/order/server?backend=app&server=s1&weight=300", await TokenAsync());
-        Assert.Equal((HttpStatusCode.Conflict, "-weight 300: must be 0-256, or configured"), (status, text));
+        Assert.Equal((HttpStatusCode.Conflict, "weight 300: must be 0-256, or configured"), (status, text));
         Assert.Empty(_state.Received);
     }
 
