@@ -11,7 +11,7 @@ namespace HaActors.Actors.Cluster;
 /// </summary>
 /// <remarks>
 /// Placement reacts only to established items: those that at least half of the nodes have, or that the VIP's owner has. An item that a
-/// reload has just added does not count. A rolling change therefore does not pull all VIPs to the first node that has it.
+/// reload has just added does not count. Nor does one that it has just removed from the owner. A rolling change therefore moves no VIP.
 /// </remarks>
 internal sealed class CatalogComparison
 {
@@ -34,12 +34,16 @@ internal sealed class CatalogComparison
             .. catalogs.SelectMany(each =>
                 each.Catalog.Vips.Where(vip => vip.Addresses.Select(vip.KeyOf).All(recent[each.Node].Contains))),
         ];
+        var removed = catalogs.ToDictionary(each => each.Node, each => recent[each.Node].Except(each.Catalog.Keys()).ToHashSet());
         foreach (var vip in Vips)
         {
+            var owner = owners.GetValueOrDefault(vip.Name);
+            var leaving = removed.GetValueOrDefault(owner ?? "", []);
             var offers = catalogs
                 .Where(each => _vipsByNode[each.Node].ContainsKey(vip.Name) && (vip.Eligible.IsEmpty || vip.Eligible.Contains(each.Node)))
-                .ToDictionary(each => each.Node, each => ItemsServedBy(_vipsByNode[each.Node][vip.Name], each.Catalog, recent[each.Node]));
-            Compare(vip.Name, offers, owners.GetValueOrDefault(vip.Name));
+                .ToDictionary(each => each.Node, each => ItemsServedBy(
+                    _vipsByNode[each.Node][vip.Name], each.Catalog, key => recent[each.Node].Contains(key) || leaving.Contains(key)));
+            Compare(vip.Name, offers, owner);
         }
     }
 
@@ -89,7 +93,7 @@ internal sealed class CatalogComparison
     /// Returns the addresses, ports and backends that a node serves on a VIP. Each maps to true if the node has served it for longer than a
     /// configuration rollout takes.
     /// </summary>
-    private static Dictionary<ServedItem, bool> ItemsServedBy(CatalogVip vip, ServiceCatalog catalog, HashSet<string> recent)
+    private static Dictionary<ServedItem, bool> ItemsServedBy(CatalogVip vip, ServiceCatalog catalog, Func<string, bool> isChanging)
     {
         var items = new Dictionary<ServedItem, bool>();
         foreach (var prefix in vip.Addresses)
@@ -107,7 +111,7 @@ internal sealed class CatalogComparison
 
         return items;
 
-        void Add(ServedItem item, string key) => items[item] = items.GetValueOrDefault(item) || !recent.Contains(key);
+        void Add(ServedItem item, string key) => items[item] = items.GetValueOrDefault(item) || !isChanging(key);
     }
 
     private void Compare(string vip, Dictionary<string, Dictionary<ServedItem, bool>> offers, string? owner)

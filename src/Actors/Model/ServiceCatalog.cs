@@ -18,7 +18,7 @@ public sealed record ServiceCatalog(ImmutableArray<CatalogVip> Vips, ImmutableAr
     public static readonly TimeSpan RolloutTime = TimeSpan.FromMinutes(5);
 
     /// <summary>
-    /// The <see cref="Keys"/> that a recent reload has added. Other nodes may not have been reloaded with these additions yet.
+    /// The <see cref="Keys"/> that a recent reload has added or removed. Other nodes may not have these changes yet.
     /// </summary>
     public ImmutableArray<string>? Recent { get; init; }
 

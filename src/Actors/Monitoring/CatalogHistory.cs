@@ -8,7 +8,7 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Monitoring;
 
 /// <summary>
-/// Computes this node's catalog (its VIPs and what it serves on them), and remembers which entries reloads have added to the catalog. One
+/// Computes this node's catalog (its VIPs and what it serves on them), and remembers which entries reloads have added or removed. One
 /// per process; thread-safe.
 /// </summary>
 public sealed class CatalogHistory(TimeProvider time)
@@ -17,11 +17,14 @@ public sealed class CatalogHistory(TimeProvider time)
     // ClusterMessageSerializer.MaxBodyBytes. A catalog of 1000 VIPs needs about 200 kB.
     private const int MaxBytes = 300_000;
 
+    // Removed entries do not count towards MaxBytes.
+    private const int MaxRemovals = 1000;
+
     private readonly Lock _lock = new();
     private NodeConfiguration? _settings;
     private ImmutableArray<string> _failed = [];
     private HashSet<string> _keys = [];
-    private Dictionary<string, long> _addedAt = [];
+    private Dictionary<string, long> _changedAt = [];
     private (string? Hash, ServiceCatalog Catalog) _current = (null, new ServiceCatalog([], []));
 
     /// <summary>
@@ -34,7 +37,7 @@ public sealed class CatalogHistory(TimeProvider time)
         {
             var isNew = !ReferenceEquals(settings, _settings);
             if (isNew)
-                RecordAdditions(settings);
+                RecordChanges(settings);
             if (isNew || !failedFrontends.SequenceEqual(_failed))
             {
                 var catalog = ServiceCatalog.From(settings, frontend => !failedFrontends.Contains(frontend));
@@ -43,17 +46,20 @@ public sealed class CatalogHistory(TimeProvider time)
             }
 
             (_settings, _failed) = (settings, failedFrontends);
-            ImmutableArray<string> recent =
-                [.. _addedAt.Where(added => time.GetElapsedTime(added.Value) < ServiceCatalog.RolloutTime).Select(added => added.Key)];
+            ImmutableArray<string> recent = [.. _changedAt.Where(IsRecent).Select(change => change.Key)];
             return _current.Hash is { } hash ? (hash, _current.Catalog with { Recent = recent.IsEmpty ? null : recent }) : null;
         }
     }
 
-    private void RecordAdditions(NodeConfiguration settings)
+    private void RecordChanges(NodeConfiguration settings)
     {
         var keys = ServiceCatalog.From(settings, _ => true).Keys().ToHashSet();
-        var added = _settings is null ? [] : keys.Except(_keys).Select(key => KeyValuePair.Create(key, time.GetTimestamp()));
-        _addedAt = _addedAt.Where(old => keys.Contains(old.Key)).Concat(added).ToDictionary();
+        var changed = _settings is null ? [] : keys.Except(_keys).Concat(_keys.Except(keys));
+        var all = changed.Select(key => KeyValuePair.Create(key, time.GetTimestamp())).Concat(_changedAt.Where(IsRecent))
+            .DistinctBy(change => change.Key).ToLookup(change => keys.Contains(change.Key));
+        _changedAt = all[true].Concat(all[false].Take(MaxRemovals)).ToDictionary();
         _keys = keys;
     }
+
+    private bool IsRecent(KeyValuePair<string, long> change) => time.GetElapsedTime(change.Value) < ServiceCatalog.RolloutTime;
 }

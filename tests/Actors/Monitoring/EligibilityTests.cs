@@ -74,6 +74,33 @@ public sealed class EligibilityTests
         }
     }
 
+    [Theory]
+    [InlineData(1, 2)]
+    [InlineData(2, 1)]
+    [InlineData(3, 1, 2)]
+    public void Removing_a_port_or_an_address_node_by_node_moves_no_VIP(params int[] order)
+    {
+        var extra = new IpPrefix(IPAddress.Parse("10.77.0.200"), 24);
+        var first = Full.Vips[0] with { Addresses = Full.Vips[0].Addresses.Add(extra) };
+        var moreAddresses = Full with { Vips = Full.Vips.SetItem(0, first) };
+        foreach (var before in new[] { MorePorts, moreAddresses })
+        {
+            var site = new MixedSite([.. order.Select(_ => before)]);
+            Assert.All(order, node => Assert.Equal(0, site.Reload(node, Full)));
+        }
+    }
+
+    [Fact]
+    public void Node_that_alone_has_removed_a_port_loses_its_VIPs_after_the_rollout_grace_period()
+    {
+        var site = new MixedSite(MorePorts, MorePorts);
+        Assert.Equal(0, site.Reload(2, Full));
+
+        site.Clock.Advance(ServiceCatalog.RolloutTime);
+
+        Assert.Equal(3, site.Replan());
+    }
+
     [Fact]
     public void Node_that_lacks_a_new_frontend_port_loses_its_VIPs_after_the_rollout_grace_period()
     {
