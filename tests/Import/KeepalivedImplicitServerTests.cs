@@ -44,7 +44,7 @@ public sealed class KeepalivedImplicitServerTests
 
     [Theory]
     [InlineData("", Check, "init-state = up, on-marked-down = shutdown-sessions }")]
-    [InlineData("inhibit_on_failure", Check, "init-state = up }")]
+    [InlineData("inhibit_on_failure", Check, "init-state = up, on-marked-down = none }")]
     [InlineData("", "TCP_CHECK { alpha }", "init-state = down")]
     [InlineData("lb_kind DR", Check, "port = 8080")]
     [InlineData("lb_kind DR", Check + Down, "mode = kernel, backend")]

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
+using HaActors.Config.Syntax;
 using HaActors.Net.Model.Checks;
 
 namespace HaActors.Config.Checks;
@@ -39,6 +40,7 @@ internal static partial class ServerHealthReader
             section.GetDuration("slowstart", TimeSpan.Zero, MaxDuration),
             section.GetChoice("on-marked-down", MarkedDown))
         {
+            KeepsSessions = section.Find("on-marked-down") is ConfigScalar { Text: "none" } written && !ReferenceConf.IsDefault(written),
             InitState = section.GetChoice("init-state", InitStates),
             ShutdownBackupSessions = section.GetChoice("on-marked-up", MarkedUp),
         };

@@ -13,7 +13,7 @@ internal static class KernelModeWarnings
         where frontend is { Kernel: not null, Disabled: false }
         join backend in settings.Backends on frontend.Backend equals backend.Name
         let family = FindOnlyFamily(backend, isOffline ? null : settings.Node.Address)
-        from warning in FindUnservedBinds(frontend, backend, family).Concat(FindKeptSessions(frontend, backend))
+        from warning in FindUnservedBinds(frontend, backend, family)
         select warning;
 
     /// <summary>Returns null if the servers have both families, or may have.</summary>
@@ -39,15 +39,5 @@ internal static class KernelModeWarnings
         var addition = backend.Discovery is null ? $"to {servers}" : "to a separate service for that listener";
         yield return $"{listen}: the clients of {string.Join(", ", unserved.FormatRanges())} are refused, because no server has an "
             + $"{family} address and mode kernel cannot translate. Add each server's \"{host}:{port}\" {addition}, or remove the listener.";
-    }
-
-    private static IEnumerable<string> FindKeptSessions(FrontendSettings frontend, BackendSettings backend)
-    {
-        var servers = backend.Discovery is null ? backend.Servers : backend.Servers.Add(backend.ServerDefaults);
-        if (frontend.ServiceProtocol != "tcp-udp" || servers.All(server => server.Health.ShutdownSessions))
-            yield break;
-        var path = $"ha.services.{frontend.Name}";
-        yield return $"{path}: with tcp-udp, open TCP connections stay on a dead host for minutes. Closing them has a price: a false check "
-            + $"failure or maint then closes sessions too. Write: {path}.backend.server-defaults.on-marked-down = shutdown-sessions";
     }
 }

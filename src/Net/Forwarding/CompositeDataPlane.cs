@@ -119,6 +119,8 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
 
     public void MoveUdpFlows(string backend, string server) => kernel.MoveUdpFlows(backend, server);
 
+    public void ResetForwarded(string backend, string server) => kernel.ResetForwarded(backend, server);
+
     public Task RefreshCountersAsync() => proxy.RefreshCountersAsync();
 
     public Task PingAsync() => proxy.PingAsync();

@@ -1,5 +1,6 @@
 using HaActors.Net.Link;
 using HaActors.Net.Steering.Flows;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Net.Forwarding;
 
@@ -7,6 +8,7 @@ namespace HaActors.Net.Forwarding;
 public sealed partial class KernelForwarding
 {
     private readonly HashSet<(string Backend, string Server)> _flowsToMove = [];
+    private readonly HashSet<(string Backend, string Server)> _flowsToReset = [];
 
     /// <inheritdoc cref="Traffic.IDataPlane.MoveUdpFlows"/>
     public void MoveUdpFlows(string backend, string server) => TryPost(() =>
@@ -15,6 +17,25 @@ public sealed partial class KernelForwarding
         if (OpenFrontends.Any(frontend => frontend.Backend == backend && frontend.Kernel is { UdpBinds.IsEmpty: false }))
             _flowsToMove.Add((backend, server));
     });
+
+    /// <inheritdoc cref="Traffic.IDataPlane.ResetForwarded"/>
+    public void ResetForwarded(string backend, string server) => TryPost(() =>
+    {
+        if (OpenFrontends.Any(frontend => frontend.Backend == backend))
+            _flowsToReset.Add((backend, server));
+    });
+
+    private int Kill(SessionFilter filter)
+    {
+        var owned = LocalAddresses.ReadAll(includeLoopback: false);
+        var ended = TrackedConnections.DeleteEntries(connection => _state.Find(connection) is ({ } frontend, var server)
+            && !ForwardingSnapshot.IsReplica(connection, frontend, owned)
+            && (connection.IsOpen || connection.IsRestartable) && !_state.IsStateless(frontend.Backend, server)
+            && (filter.Frontend ?? frontend.Name) == frontend.Name
+            && (filter.Backend ?? frontend.Backend) == frontend.Backend
+            && (filter.Server ?? server) == server);
+        return ended + _direct.Kill(filter);
+    }
 
     /// <summary>Deletes UDP flows and unanswered TCP connections to removed servers, so their next packets go to another server.</summary>
     private void DeleteStaleFlows()
@@ -29,7 +50,12 @@ public sealed partial class KernelForwarding
 
     private void MoveRequestedFlows()
     {
-        if (_flowsToMove.Count == 0 || _isStale)
+        if (_isStale)
+            return;
+        foreach (var (backend, server) in _flowsToReset)
+            Kill(new SessionFilter(Backend: backend, Server: server));
+        _flowsToReset.Clear();
+        if (_flowsToMove.Count == 0)
             return;
         var endpoints = new HashSet<ServerEndpoint>();
         foreach (var pool in _state.Pools.Values)

@@ -172,14 +172,7 @@ public sealed partial class KernelForwarding : IDisposable
             {
                 // Update the rules first, so clients that reconnect immediately do not reach a removed server.
                 var error = _isStale ? Apply() : null;
-                var owned = LocalAddresses.ReadAll(includeLoopback: false);
-                ended = TrackedConnections.DeleteEntries(connection => _state.Find(connection) is ({ } frontend, var server)
-                    && !ForwardingSnapshot.IsReplica(connection, frontend, owned)
-                    && (connection.IsOpen || connection.IsRestartable) && !_state.IsStateless(frontend.Backend, server)
-                    && (filter.Frontend ?? frontend.Name) == frontend.Name
-                    && (filter.Backend ?? frontend.Backend) == frontend.Backend
-                    && (filter.Server ?? server) == server);
-                ended += _direct.Kill(filter);
+                ended = Kill(filter);
                 return error;
             });
         }

@@ -57,6 +57,11 @@ public interface IDataPlane : IDisposable
     {
     }
 
+    /// <summary>Resets the connections that the kernel forwards to a server. Those of the proxy have timeouts and keepalives.</summary>
+    void ResetForwarded(string backend, string server)
+    {
+    }
+
     /// <summary>Routes mail users by a placement, and closes the sessions that it puts on another server, in all workers.</summary>
     /// <param name="order">Null if routing by user is turned off.</param>
     /// <returns>The number of sessions closed.</returns>

@@ -24,14 +24,15 @@ public sealed class ServiceNotesTests
             backend => string.Concat(backend.Servers.Select(server => (server.Host, server.Backup, server.Weight, server.SendProxy)))));
     }
 
-    [Fact]
-    public void Advised_line_closes_the_sessions_of_a_dead_host()
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("backend.server-defaults.on-marked-down = none", true)]
+    public void Sessions_to_a_silent_host_are_kept_only_if_that_is_written(string key, bool isKept)
     {
-        const string text = "ha.services.log { protocol = tcp-udp, listen = 514, to = a }\n";
-        var note = Assert.Single(NotesOf(text));
+        var text = $"ha.services.log {{ protocol = tcp-udp, listen = 514, to = a\n{key} }}";
 
-        Assert.Contains("false check failure", note);
-        Assert.Empty(NotesOf(text + note.Split("Write: ")[1]));
+        Assert.Empty(NotesOf(text));
+        Assert.Equal(isKept, TestConfig.ReadValid(text).Services.Backends[0].Servers[0].Health.KeepsSessions);
     }
 
     [Theory]

@@ -21,6 +21,8 @@ public sealed partial class FakeDataPlane
     /// <summary>The filter and outcome of each request to kill sessions, in order.</summary>
     public ConcurrentQueue<(SessionFilter Which, SessionOutcome Outcome)> KillRequests { get; } = new();
 
+    public ConcurrentQueue<string> ForwardedResets { get; } = new();
+
     /// <summary>What <see cref="ReadCounters"/> returns for servers.</summary>
     public ImmutableArray<ServerCounters> Servers { get; set; } = [];
 
@@ -129,6 +131,8 @@ public sealed partial class FakeDataPlane
 
     /// <summary>The open sessions that <see cref="ListSessions"/> filters.</summary>
     public ImmutableArray<SessionInfo> Open { get; set; } = [];
+
+    public void ResetForwarded(string backend, string server) => ForwardedResets.Enqueue($"{backend}/{server}");
 
     public int KillSessions(SessionFilter which, SessionOutcome outcome = SessionOutcome.Killed)
     {

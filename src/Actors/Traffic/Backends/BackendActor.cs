@@ -281,6 +281,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         _closer.CloseFormerPrimaries(
             [.. candidates.Where(_roles.IsFormerPrimary).Select(server => server.Settings.Name)], _roles.MayFinishTransactions);
         _pools.WhenApplied(() => _closer.CloseServersInMaintenance(candidates));
+        _pools.WhenApplied(() => _closer.ResetSilentHosts(candidates, server => IsCheckOverridden(server) ? null : ResultOf(server)?.Last));
         CloseBackupSessions(previous, pool, changes.Where(change => !change.IsFirst).Select(change => change.Server.Name));
         changes.ForEach(change => OnServerStateChanged(change.Server, change.IsUp, change.IsFirst));
         TimeSpan?[] delays =

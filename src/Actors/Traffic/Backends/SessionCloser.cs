@@ -1,3 +1,4 @@
+using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Traffic;
@@ -10,6 +11,7 @@ internal sealed class SessionCloser(string name, IDataPlane plane, TimeProvider 
 {
     private readonly HashSet<string> _closed = [];
     private List<string> _inMaintenance = [];
+    private List<string> _silent = [];
     private Dictionary<string, long> _graceStarts = [];
 
     /// <summary>The time until the next grace period ends; null if there is none.</summary>
@@ -58,6 +60,21 @@ internal sealed class SessionCloser(string name, IDataPlane plane, TimeProvider 
             .ConvertAll(server => server.Settings.Name);
         foreach (var server in _inMaintenance.Except(before))
             Close(server, SessionOutcome.ServerDown);
+    }
+
+    /// <summary>
+    /// Resets the connections that the kernel forwards to a host that has not replied to its checks. Their clients would retransmit for
+    /// minutes. A server that refuses, or replies slowly, may still serve its sessions. The data plane must have the pool already.
+    /// </summary>
+    /// <param name="resultOf">Returns the result of a server's last probe, or null.</param>
+    public void ResetSilentHosts(List<ServerCandidate> servers, Func<ServerSettings, ProbeResult?> resultOf)
+    {
+        var before = _silent;
+        _silent = servers.FindAll(server => server is { State: HealthState.Down, Settings.Health.KeepsSessions: false }
+                && resultOf(server.Settings) is { Code: ProbeCode.L4TOUT or ProbeCode.L4CON, IsPortClosed: false, IsOwnLinkDown: false })
+            .ConvertAll(server => server.Settings.Name);
+        foreach (var server in _silent.Except(before))
+            plane.ResetForwarded(name, server);
     }
 
     /// <summary>Applies <c>on-marked-up</c>. The data plane must have the pool already, or clients would reconnect to a backup.</summary>

@@ -47,9 +47,7 @@ internal sealed class RealServerCheckImport(KeepalivedBlock server, KeepalivedBl
         if (!real.Inner.Any(IsChecker))
             return;
         block.Set("init-state", startsDown ? "down" : "up");
-        if (isInhibited)
-            return;
-        block.Set("on-marked-down", "shutdown-sessions");
+        block.Set("on-marked-down", isInhibited ? "none" : "shutdown-sessions");
     }
 
     /// <summary>True if <c>alpha</c> applies to a real server.</summary>

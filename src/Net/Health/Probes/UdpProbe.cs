@@ -47,6 +47,7 @@ internal sealed class UdpProbe : IcmpProbe
         if (!isClosed && _closed.IsExhausted && _deferralsLeft-- > 0)
             return (ProbeCode.SOCKERR, "no result yet: the host limits its ICMP errors");
         _deferralsLeft = 0;
+        progress.IsPortClosed = isClosed;
         return isClosed ? (ProbeCode.L4CON, $"UDP port {_server.Port} unreachable") : (ProbeCode.L4OK, "");
     }
 

@@ -30,6 +30,9 @@ public sealed record ServerHealthSettings(AgentSettings? Agent, ImmutableArray<S
     /// <summary>Whether its return closes the backups' sessions (HAProxy <c>on-marked-up shutdown-backup-sessions</c>).</summary>
     public bool ShutdownBackupSessions { get; init; }
 
+    /// <summary>True if <c>on-marked-down = none</c> is written. Mode kernel then keeps the sessions to a silent host too.</summary>
+    public bool KeepsSessions { get; init; }
+
     /// <summary>No server-specific settings.</summary>
     public static ServerHealthSettings None { get; } = new(null, [], TimeSpan.Zero, false);
 }
