@@ -102,6 +102,11 @@ internal sealed class RelayKernel(Machine machine, EventScope scope) : IHandover
     // All clients use the proxy.
     public Task<int> CountOtherConnectionsAsync(VipSettings vip, IReadOnlySet<int> ports) => Call(() => 0);
 
+    public Task<ImmutableHashSet<string>> FindDatabaseVipsAsync(
+        IReadOnlyList<(VipSettings Vip, DatabasePorts Ports)> vips, bool needsListener) => Task.FromResult<ImmutableHashSet<string>>([]);
+
+    public Task AbortDatabaseSessionsAsync(VipSettings vip, DatabasePorts ports) => throw new NotSupportedException();
+
     public Task<int> CountConnectionsAsync(VipSettings vip) => Call(() => FindConnections(vip).Sum(each => each.Count));
 
     public Task AbortConnectionsAsync(VipSettings vip) => Call(() =>

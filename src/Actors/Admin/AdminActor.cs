@@ -199,6 +199,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         return survey.Build() with
         {
             Kept = FormerOwnerProblems.ListKept(Observe(snapshot)),
+            DatabaseVips = [.. _settings.Vips.Select(vip => vip.Name).Where(snapshot.HasDatabaseSessions)],
             CutOff = CutOff,
             Trends = _status.Requests.Trends,
             FailingVisits = _status.Requests.ListFailingVisits(ServiceMap.Of(_settings)),
@@ -221,7 +222,13 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
     private ImmutableArray<AdminMessages.VipRow> BuildVipRows()
     {
         var rows = ClusterTables.BuildVipTable(_settings, _snapshot, _vips, _slots).Rows;
-        return _snapshot is null ? rows : ObservedOwners.CompleteRows(rows, Observe(_snapshot));
+        if (_snapshot is not { } snapshot)
+            return rows;
+        return
+        [
+            .. ObservedOwners.CompleteRows(rows, Observe(snapshot))
+                .Select(row => row.Owner.Length == 0 && snapshot.FindPausedOwner(row.Name) is { } node ? row with { Owner = node } : row),
+        ];
     }
 
     private ImmutableArray<StatusMessages.ProblemRow> BuildProblemRows()

@@ -172,6 +172,15 @@ public sealed record ClusterSnapshot(
     /// <summary>Whether the node only gives up its VIPs and its membership for an upgrade, and keeps serving.</summary>
     public bool IsPaused(string node) => Reports.GetValueOrDefault(node) is { IsPaused: true };
 
+    /// <summary>The node that keeps the VIP during its upgrade, even while it is outside the cluster. Null if there is none.</summary>
+    public string? FindPausedOwner(string vip) =>
+        Reports.Values.FirstOrDefault(report => HasCurrentReport(report.Node) && report.Stays?.Contains(vip) == true)?.Node
+        ?? Reports.Values.Where(report => HasCurrentReport(report.Node)).SelectMany(report => report.Reserved ?? [])
+            .FirstOrDefault(each => each.Vip == vip)?.Node;
+
+    /// <summary>Whether a node has sessions of another program's database on the VIP. A move resets them.</summary>
+    public bool HasDatabaseSessions(string vip) => Reports.Values.Any(report => report.Databases?.Contains(vip) == true);
+
     /// <summary>Unlike <see cref="Drains"/>, follows a command whose plan has not arrived yet, as the proxy does.</summary>
     public bool IsDrainedByOperator(string node) =>
         (Intent.Entries.ContainsKey(new IntentKey(IntentKey.Drain, node)) ? Intent.Drains : Drains).Contains(node);

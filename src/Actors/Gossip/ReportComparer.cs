@@ -27,6 +27,9 @@ internal static class ReportComparer
         && AreSame(now.Catalog?.Recent, before.Catalog?.Recent)
         && AreSame(now.Reclaims, before.Reclaims)
         && AreSame(now.PausedPeers, before.PausedPeers)
+        && AreSame(now.Stays, before.Stays)
+        && AreSame(now.Reserved, before.Reserved)
+        && AreSame(now.Databases, before.Databases)
         && AreSame(now.Seats, before.Seats)
         && AreSame(now.Relay, before.Relay)
         && AreSame(now.Flapping, before.Flapping)
@@ -65,6 +68,9 @@ internal static class ReportComparer
         Relay = null,
         Reclaims = null,
         PausedPeers = null,
+        Stays = null,
+        Reserved = null,
+        Databases = null,
         Seats = null,
         Routes = null,
         Problems = null,

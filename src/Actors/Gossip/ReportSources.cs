@@ -50,5 +50,8 @@ public sealed class ReportSources(
             IsPaused = moves.IsPaused && !facts.Drained,
             Reclaims = moves.Reclaims?.ToImmutableArray(),
             PausedPeers = moves.Relay.PausedPeers,
+            Stays = moves.Stays?.ToImmutableArray(),
+            Reserved = moves.Relay.Reserved,
+            Databases = moves.Relay.DatabaseVips is { IsEmpty: false } databases ? databases : null,
         };
 }

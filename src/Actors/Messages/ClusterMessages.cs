@@ -115,6 +115,18 @@ public static class ClusterMessages
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public ImmutableArray<string>? PausedPeers { get; init; }
 
+        /// <summary>The VIPs that the node keeps during its upgrade. Null at other times.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public ImmutableArray<string>? Stays { get; init; }
+
+        /// <summary>See <see cref="ConnectionRelay.Reserved"/>. Null from a node that would take such VIPs.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public ImmutableArray<ReservedVip>? Reserved { get; init; }
+
+        /// <summary>See <see cref="ConnectionRelay.DatabaseVips"/>. Null if there are none.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public ImmutableArray<string>? Databases { get; init; }
+
         [JsonIgnore]
         public bool IsUpgrading => IsPaused || Reclaims is not null;
 

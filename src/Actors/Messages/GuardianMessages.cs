@@ -67,6 +67,9 @@ public static class GuardianMessages
         /// <summary>The VIPs of this node that another member can own.</summary>
         public ImmutableArray<string> Movable { get; init; } = [];
 
+        /// <summary>The VIPs that this node keeps meanwhile, because they serve a database. They are not <see cref="Movable"/>.</summary>
+        public ImmutableArray<string> Stays { get; init; } = [];
+
         /// <summary>Another member that is being upgraded.</summary>
         public string? Rival { get; init; }
 

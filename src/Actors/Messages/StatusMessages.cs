@@ -138,6 +138,9 @@ public static class StatusMessages
         /// <summary>By reachable node.</summary>
         public ImmutableDictionary<string, KeptConnections> Kept { get; init; } = [];
 
+        /// <summary>The VIPs with sessions of another program's database, which a move resets.</summary>
+        public ImmutableArray<string> DatabaseVips { get; init; } = [];
+
         /// <summary>The nodes that are running, but whose reports do not arrive.</summary>
         public ImmutableArray<string> CutOff { get; init; } = [];
 

@@ -1,8 +1,10 @@
+using System.Collections.Immutable;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Placement.Solver;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
+using HaActors.Net.Steering;
 
 namespace HaActors.Actors.Placement;
 
@@ -20,8 +22,12 @@ internal sealed class PauseReview(NodeConfiguration settings, ClusterSnapshot sn
 
     private ClusterMessages.NodeReport Own => snapshot.Reports[_self];
 
-    private IEnumerable<VipSettings> Movable =>
+    private IEnumerable<VipSettings> Contested =>
         settings.Vips.Where(vip => Own.Owned.Any(owned => owned.Vip == vip.Name) && FindSuccessor(vip) is not null);
+
+    private IEnumerable<VipSettings> Movable => Contested.Where(vip => !Stays.Contains(vip.Name));
+
+    private IReadOnlyList<string> Stays => field ??= Own.IsUpgrading ? Own.Stays ?? [] : SelectStays();
 
     public GuardianMessages.PauseOutlook Evaluate()
     {
@@ -31,11 +37,27 @@ internal sealed class PauseReview(NodeConfiguration settings, ClusterSnapshot sn
         {
             IsSettled = true,
             Movable = [.. Movable.Select(vip => vip.Name)],
+            Stays = [.. Stays],
             Rival = Peers.FirstOrDefault(peer => snapshot.Reports.GetValueOrDefault(peer) is { IsUpgrading: true }),
             Obstacle = FindObstacles().FirstOrDefault(),
             PendingDeparture = FindPendingDepartures().FirstOrDefault(),
             PendingReturn = FindPendingReturn(),
         };
+    }
+
+    /// <summary>A move would reset the sessions of a database, or send them to a machine that lacks the required role.</summary>
+    private ImmutableArray<string> SelectStays()
+    {
+        if (Peers.Any(peer => snapshot.Reports.GetValueOrDefault(peer)?.Reserved is null))
+            return [];
+
+        var ports = DatabasePorts.Of(settings);
+        return [.. Contested.Where(MustStay).SelectMany(vip => SyncGroupPlanning.GroupOf(vip.Name, settings.Vips)).Distinct()];
+
+        bool MustStay(VipSettings vip) => vip.RelayInterface is not null && ports.TryGetValue(vip.Name, out var own)
+            && (snapshot.HasDatabaseSessions(vip.Name) || (own.FollowsRole && SuccessorLacksRole(vip)));
+
+        bool SuccessorLacksRole(VipSettings vip) => vip.Requires.Any(FindSuccessor(vip)!.FailedBackends.Contains);
     }
 
     private IEnumerable<string> FindObstacles()
@@ -73,7 +95,8 @@ internal sealed class PauseReview(NodeConfiguration settings, ClusterSnapshot sn
             yield return $"{peer} has not acknowledged the pause";
         foreach (var vip in Movable)
             yield return $"{vip.Name} has not moved";
-        foreach (var vip in settings.Vips.Where(vip => FindSuccessor(vip) is not null && snapshot.RankOf(vip.Name, _self) == 0))
+        var leaving = settings.Vips.Where(vip => FindSuccessor(vip) is not null && !Stays.Contains(vip.Name));
+        foreach (var vip in leaving.Where(vip => snapshot.RankOf(vip.Name, _self) == 0))
             yield return $"{vip.Name} is still planned for this node";
         foreach (var vip in settings.Vips.Where(vip => vip.Provider is not null && Own.Kept?.Contains(vip.Name) == true))
         {
@@ -87,10 +110,19 @@ internal sealed class PauseReview(NodeConfiguration settings, ClusterSnapshot sn
         if (Own is not { IsPaused: false, Reclaims: { } reclaims } || snapshot.Reports.Values.Any(StillWaits))
             return "the end of the pause is not acknowledged yet";
 
-        var awaited = settings.Vips.Where(vip => reclaims.Contains(vip.Name) && vip.Preempt && OwnFitnessFor(vip) <= Fitness.Doubtful)
-            .Where(vip => input.Pins.GetValueOrDefault(vip.Name, _self) == _self)
-            .FirstOrDefault(vip => snapshot.Owners().GetValueOrDefault(vip.Name) != _self);
-        return awaited is null ? null : $"{awaited.Name} has not moved back";
+        var wanted = settings.Vips.Where(vip => reclaims.Contains(vip.Name) && OwnFitnessFor(vip) <= Fitness.Doubtful)
+            .Where(vip => input.Pins.GetValueOrDefault(vip.Name, _self) == _self).ToList();
+        if (wanted.Find(vip => vip.Preempt && !IsOwner(vip)) is { } awaited)
+            return $"{awaited.Name} has not moved back";
+
+        // The peers take a VIP that has stayed as soon as the node stops reserving it, unless they all know the plan that leaves it here.
+        var hasPlanArrived = Peers.Where(snapshot.HasCurrentReport)
+            .All(peer => snapshot.Reports.GetValueOrDefault(peer)?.Epoch >= snapshot.Plan.Epoch);
+        var unplanned = wanted.Where(vip => Stays.Contains(vip.Name) && IsOwner(vip))
+            .FirstOrDefault(vip => snapshot.RankOf(vip.Name, _self) != 0 || !hasPlanArrived);
+        return unplanned is null ? null : $"{unplanned.Name} is not planned for this node again";
+
+        bool IsOwner(VipSettings vip) => snapshot.Owners().GetValueOrDefault(vip.Name) == _self;
 
         bool StillWaits(ClusterMessages.NodeReport report) =>
             snapshot.HasCurrentReport(report.Node) && report.PausedPeers?.Contains(_self) == true;

@@ -102,6 +102,9 @@ internal sealed class PlacementExplanation
         if (_input.FlappingVips.Contains(_vip.Name))
             return $"{_vip.Name} has moved too often (ha.placement.flap-threshold): {_owner.Name} keeps it";
 
+        if (_vip is { IsSlowToMove: true, Provider: null })
+            return $"a move would reset the sessions of a database, so it stays on {_owner.Name}";
+
         if (_vip.IsSlowToMove)
             return $"the provider is slow to reroute this VIP (switch-time), so it stays on {_owner.Name}";
 

@@ -75,7 +75,7 @@ internal static class PlanningPolicy
         var owners = OwnersAfterMoves(snapshot, ranked, [.. inTransit]);
         return new PlannerInput(
             SiteHandicaps.Add(ranked, settings, snapshot, owners, losses?.Settled ?? NoLosses),
-            VipsOf(snapshot, settings),
+            [.. VipsOf(snapshot, settings).Select(vip => snapshot.HasDatabaseSessions(vip.Name) ? vip with { IsSlowToMove = true } : vip)],
             owners,
             snapshot.Plan,
             constraints.Pins,

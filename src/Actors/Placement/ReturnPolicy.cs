@@ -64,7 +64,10 @@ internal sealed class ReturnPolicy(ClusterSnapshot snapshot, NodeConfiguration s
         snapshot.Reports.GetValueOrDefault(node)?.FailedTracks?.Any(vip.Track.Contains) == true;
 
     // A node keeps no connections if the relay's path is blocked, so its count is the evidence for that path.
-    private bool IsHarmless(VipSettings vip) => TakeoverPolicy.Decide(vip, settings.Vips, _ => new(RelayEvidence.Proven)).IsEarly();
+    private bool IsHarmless(VipSettings vip) => TakeoverPolicy.Decide(vip, settings.Vips, EvidenceFor).IsEarly();
+
+    private TakeoverEvidence EvidenceFor(VipSettings vip) =>
+        new(snapshot.HasDatabaseSessions(vip.Name) ? RelayEvidence.Database : RelayEvidence.Proven);
 
     /// <summary>How many more connections to the VIP's group the node has than its successor. Null while a count is missing.</summary>
     private long? FindLead(string node, VipSettings vip)

@@ -34,6 +34,7 @@ internal static class TakeoverExplanation
         nameof(TakeoverReason.Provider) => "a false takeover would switch the provider's route",
         nameof(TakeoverReason.Program) => "a false takeover would run a notify program",
         nameof(TakeoverReason.NoRelay) => "a false takeover would reset connections, because drain-timeout is 0s or accept is false",
+        nameof(TakeoverReason.Database) => "a false takeover would reset the sessions of a database, which end when the VIP moves",
         nameof(TakeoverReason.RelayBlocked) => "a false takeover would reset connections, because the network drops relayed segments",
         nameof(TakeoverReason.RelayUntested) => "the owner has not returned a relayed segment yet",
         nameof(TakeoverReason.NoHeartbeats) => "the owner's heartbeats do not arrive",

@@ -199,6 +199,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
         HasNoNulls(report.FailedBackends)
         && (report.FailedTracks is not { } tracks || HasNoNulls(tracks))
         && HasNoNulls(report.EmptyBackends ?? [])
+        && HasNoNulls(report.Stays ?? []) && HasNoNulls(report.Reserved ?? []) && HasNoNulls(report.Databases ?? [])
         && IsValidTimestamp(report.ClockUnixMs ?? 0)
         && HasNoNulls(report.Owned)
         && report.Weight is >= 0 and <= MaxWeight

@@ -23,7 +23,8 @@ internal sealed class ServiceCheck(NodeConfiguration settings, ClusterSnapshot s
         var owned = Nodes.SelectMany(node => snapshot.Reports[node].Owned, (node, vip) => (Node: node, Vip: LocalNameOf(vip.Vip)))
             .ToHashSet();
         var foreign = snapshot.ExternalMasters().Keys;
-        foreach (var vip in settings.Vips.Select(vip => vip.Name).Except(owned.Select(each => each.Vip)).Except(foreign))
+        var unowned = settings.Vips.Select(vip => vip.Name).Except(owned.Select(each => each.Vip)).Except(foreign);
+        foreach (var vip in unowned.Where(vip => snapshot.FindPausedOwner(vip) is null))
             yield return new ServiceFault(FaultKind.NoOwner, "", "has no owner", [vip]);
 
         // An owner's trouble with its provider already shows in the state of its route. An unstable worker serves until it fails again.

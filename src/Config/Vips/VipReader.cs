@@ -132,6 +132,7 @@ internal static class VipReader
         Notify = NotifyReader.ReadVip(section),
         Spread = section.GetChoice("spread", Spreads),
         DrainTimeout = section.GetDuration("drain-timeout", TimeSpan.Zero, TimeSpan.FromHours(24)),
+        HasDefaultDrain = ReferenceConf.IsDefault(section.Find("drain-timeout")),
         Garp = new GarpSettings(
             section.GetInt("garp-repeat", 1, 100),
             section.GetDuration("garp-delay", TimeSpan.Zero, TimeSpan.FromSeconds(60)),

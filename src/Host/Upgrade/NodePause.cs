@@ -10,7 +10,11 @@ namespace HaActors.Host.Upgrade;
 /// <param name="Vips">The VIPs to take back.</param>
 /// <param name="Draining">The VIPs to which the node has connections.</param>
 /// <param name="Descriptors">They must stay open until the rules of the relay are replaced.</param>
-internal sealed record PauseHandoff(string[] Vips, string[] Draining, int[] Descriptors);
+internal sealed record PauseHandoff(string[] Vips, string[] Draining, int[] Descriptors)
+{
+    /// <summary>Those of the VIPs that have stayed on the node. Null if there are none.</summary>
+    public string[]? Stays { get; init; }
+}
 
 /// <summary>
 /// The announced pause of a cluster member. Its VIPs move away while its program is replaced, and the peers relay the segments of its
@@ -40,6 +44,7 @@ internal sealed class NodePause(NodeServices services, GuardianLink guardian, Fu
     public void Inherit(PauseHandoff handoff)
     {
         _vips = handoff.Vips;
+        services.Moves.Stays = handoff.Stays;
         services.Moves.IsPaused = true;
         services.Relay.Suspend();
     }
@@ -75,7 +80,9 @@ internal sealed class NodePause(NodeServices services, GuardianLink guardian, Fu
     public async Task<string?> BeginAsync()
     {
         await WaitUntilSettledAsync();
-        _vips = [.. (await GetOutlookAsync()).Movable];
+        var planned = await GetOutlookAsync();
+        _vips = [.. planned.Movable, .. planned.Stays];
+        services.Moves.Stays = planned.Stays.IsEmpty ? null : [.. planned.Stays];
         services.Moves.IsPaused = true;
 
         // Two nodes that begin together see each other's pause no later than the acknowledgement, and both give up.
@@ -90,7 +97,7 @@ internal sealed class NodePause(NodeServices services, GuardianLink guardian, Fu
         await WhenRelayAppliedAsync().WaitAsync(QueryTimeout);
         services.Relay.Suspend();
         var descriptors = DeferredHandoverNetwork.Unwrap(services.Handover)?.RelayDescriptors ?? [];
-        return new PauseHandoff(_vips, [.. services.Relay.Draining], [.. descriptors]);
+        return new PauseHandoff(_vips, [.. services.Relay.Draining], [.. descriptors]) { Stays = services.Moves.Stays?.ToArray() };
     }
 
     /// <summary>Completes when the kernel has this program's rules.</summary>
@@ -116,6 +123,7 @@ internal sealed class NodePause(NodeServices services, GuardianLink guardian, Fu
         }
         finally
         {
+            services.Moves.Stays = null;
             services.Moves.Reclaims = null;
         }
     }

@@ -110,7 +110,7 @@ internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, N
             return obstacle;
         if (needsPause)
         {
-            await call.ReportAsync("Moving the VIPs to the other nodes. Their connections stay here.");
+            await call.ReportAsync("Moving the VIPs to the other nodes, except those of databases. Their connections stay here.");
             if (await pause.BeginAsync() is { } failure)
                 return failure;
         }

@@ -23,6 +23,12 @@ public sealed class DeferredHandoverNetwork(Func<HandoverNetwork> start) : IHand
 
     public Task AbortConnectionsAsync(VipSettings vip) => _network.Value.AbortConnectionsAsync(vip);
 
+    public Task<ImmutableHashSet<string>> FindDatabaseVipsAsync(
+        IReadOnlyList<(VipSettings Vip, DatabasePorts Ports)> vips, bool needsListener) =>
+        _network.Value.FindDatabaseVipsAsync(vips, needsListener);
+
+    public Task AbortDatabaseSessionsAsync(VipSettings vip, DatabasePorts ports) => _network.Value.AbortDatabaseSessionsAsync(vip, ports);
+
     public Task<int> CountOtherConnectionsAsync(VipSettings vip, IReadOnlySet<int> ports) =>
         _network.Value.CountOtherConnectionsAsync(vip, ports);
 

@@ -51,6 +51,9 @@ public static class OwnerPriority
     /// <summary>The largest priority difference between consecutive ranks of a placement plan.</summary>
     public const int MaxRankStep = 40;
 
+    /// <summary>Puts an owner below every owner that reaches its gateway. Two owners that both lack it keep their order.</summary>
+    public static byte WithoutUplink(byte requested) => requested < Isolated ? requested : (byte)(requested - (Planned - Claiming));
+
     /// <summary>Applies the conditions that the redundancy thread observes itself to the priority that the actors have requested.</summary>
     /// <param name="trackWeight">Added as in keepalived.conf(5), track_file. It never raises a backup to the priority of an owner.</param>
     /// <param name="isSoleNode">True if only routers outside the cluster can take the VIP.</param>

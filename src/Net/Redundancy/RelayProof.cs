@@ -11,16 +11,25 @@ public sealed record RelayProof(ImmutableArray<MacAddress> Proven, ImmutableArra
 {
     public static readonly RelayProof None = new([], [], IsBlocked: false);
 
+    /// <summary>True if a node has sessions of another program's database on the VIP, which a takeover would reset.</summary>
+    public bool HasDatabase { get; init; }
+
+    /// <summary>True if the owner has announced a silence, during which it keeps the VIP.</summary>
+    public bool IsReserved { get; init; }
+
     /// <param name="owner">Default if the owner is unknown.</param>
     public RelayEvidence EvidenceFor(MacAddress owner)
     {
+        if (HasDatabase)
+            return RelayEvidence.Database;
         if (Proven.AsSpan().Contains(owner))
             return RelayEvidence.Proven;
         return IsBlocked ? RelayEvidence.Blocked : RelayEvidence.Untested;
     }
 
     public bool Equals(RelayProof? other) =>
-        other is not null && IsBlocked == other.IsBlocked && Proven.SequenceEqual(other.Proven) && Unreached.SequenceEqual(other.Unreached);
+        other is not null && (IsBlocked, HasDatabase, IsReserved) == (other.IsBlocked, other.HasDatabase, other.IsReserved)
+        && Proven.SequenceEqual(other.Proven) && Unreached.SequenceEqual(other.Unreached);
 
     public override int GetHashCode() => (Proven.Length, Unreached.Length, IsBlocked).GetHashCode();
 }

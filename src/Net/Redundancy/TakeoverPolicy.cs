@@ -22,6 +22,7 @@ public static class TakeoverPolicy
         { Provider: not null } => TakeoverReason.Provider,
         { Notify: not { Master.IsEmpty: true, Backup.IsEmpty: true, Any.IsEmpty: true } } => TakeoverReason.Program,
         { IsRelayed: false } => TakeoverReason.NoRelay,
+        _ when evidence.Relay == RelayEvidence.Database => TakeoverReason.Database,
         _ when evidence.Relay == RelayEvidence.Blocked => TakeoverReason.RelayBlocked,
         _ when evidence.LacksHeartbeats => TakeoverReason.NoHeartbeats,
         _ when evidence.HadFalseTakeover => TakeoverReason.FalseTakeover,
@@ -55,4 +56,7 @@ public enum RelayEvidence
     Untested,
     Proven,
     Blocked,
+
+    /// <summary>The VIP has sessions of a database, which end at a move.</summary>
+    Database,
 }

@@ -39,7 +39,6 @@ public sealed partial class ConnectionRelay(
     private RelayCluster _cluster = RelayCluster.Empty;
     private RelayResult _result = new(ImmutableDictionary<string, Neighbour>.Empty, []);
     private ImmutableHashSet<string> _soleVips = [];
-    private HashSet<string> _blockedInterfaces = [];
     private TimeSpan _grace;
     private HttpGrace _http = HttpGrace.None;
     private int _expectedPeers;
@@ -78,10 +77,9 @@ public sealed partial class ConnectionRelay(
     /// <summary>The addresses of the VIPs in <see cref="Draining"/>.</summary>
     public ImmutableArray<IPAddress> DrainingAddresses { get; private set; } = [];
 
-    /// <summary>The results of the path tests, by VIP.</summary>
-    public IReadOnlyDictionary<string, RelayProof> Proofs { get; private set; } = ImmutableDictionary<string, RelayProof>.Empty;
-
     private TimeSpan Now => time.GetElapsedTime(0);
+
+    private IEnumerable<VipSettings> HeldVips => _vips.Where(vip => _owned.Contains(vip.Name) && NeedsHolding(vip)).Concat(_drains.Vips);
 
     /// <summary>When the unheard nodes leave the list. A process without a majority and without clients may be cut off.</summary>
     private TimeSpan? UnheardUntil => _listeningSince + (_grace * (KnowsNoMajority && !_hasHadClients ? NodeList.MinorityFactor : 1));
@@ -145,16 +143,23 @@ public sealed partial class ConnectionRelay(
             var before = ObserveAll();
             var facts = (_peers.IsEmpty, _peers.DoAllMembersRelay);
             var comparesOthers = !cluster.Compared.SetEquals(_cluster.Compared);
+            var claims = ListClaims();
             _cluster = cluster;
             _drains.SetCluster(cluster, _owned, Now);
             _peers.Update(_pauses.Extend(cluster.Members, Now));
             _sole.Update(_peers.Members);
+            WatchDatabases();
+            if (!claims.SequenceEqual(ListClaims()))
+                PublishProofs();
             if (facts != (_peers.IsEmpty, _peers.DoAllMembersRelay) || !before.SequenceEqual(ObserveAll())
                 || !_soleVips.SetEquals(FindSoleVips()) || _links.Any(link => AbortUselessDrains(link, Observe(link))) || comparesOthers)
             {
                 Apply();
             }
         }
+
+        List<string> ListClaims() =>
+            [.. _peers.Members.SelectMany(member => member.Databases.Append(member.Name).Concat(member.IsReachable ? member.Stays : []))];
 
         (RelayPeer, string)[] ObserveAll() => [.. _links.SelectMany(Observe).Select(each => (each.Peer, _quic.IsEmpty ? "" : each.Name))];
     }
@@ -204,6 +209,7 @@ public sealed partial class ConnectionRelay(
         {
             _progress = Progress.Disposed;
             _timer?.Dispose();
+            Databases.Dispose();
         }
     }
 
@@ -262,6 +268,7 @@ public sealed partial class ConnectionRelay(
             }
 
             _sole.Doubt(Now);
+            _ = step.To == VipState.Backup ? _yielded.Add(step.Vip) : _yielded.Remove(step.Vip);
             if (isOwner)
                 _drains.Cancel(step.Vip);
             else if (FindVip(step.Vip) is { } vip)
@@ -334,6 +341,7 @@ public sealed partial class ConnectionRelay(
         DetectPause();
         ImmutableArray<RelayLink> links = [.. _links.Select(UpdateNodeList)];
         _soleVips = [.. FindSoleVips()];
+        WatchDatabases();
         if (_progress != Progress.Idle)
         {
             _progress = Progress.Outdated;
@@ -366,8 +374,9 @@ public sealed partial class ConnectionRelay(
         var draining = _drains.Vips;
         var reachable = links.Where(link => _peers.DoAllMembersRelay && link.Peers.Any(peer => peer.State == RelayPeerState.Present));
         var moved = reachable.SelectMany(link => link.Vips).Select(vip => vip.Name).Intersect(draining.Select(vip => vip.Name));
-        return new RelayPlan(links, [.. _vips.Where(vip => _owned.Contains(vip.Name) && NeedsHolding(vip)), .. draining], [.. moved])
+        return new RelayPlan(links, [.. HeldVips], [.. moved])
         {
+            DatabasePorts = Databases.Ports,
             LastResorts = _lastResorts,
             Sole = _soleVips,
             HttpBinds = _http.Binds,
@@ -482,41 +491,6 @@ public sealed partial class ConnectionRelay(
         problems.Raise(ProblemKind.Relay, "connections", $"connections may be lost when a VIP moves: {error}");
     }
 
-    private void ReportBlockedPaths()
-    {
-        var blocked = (from link in _links
-                       from each in Observe(link)
-                       where each.Report is not null && IsBlocked(link, each.Peer)
-                       select (Link: link, Node: each.Name, each.IsTestable)).ToList();
-        var interfaces = blocked.Select(each => each.Link.Vips[0].Interface).ToHashSet();
-        foreach (var name in interfaces.Except(_blockedInterfaces))
-            LogBlocked(logger, name);
-        _blockedInterfaces = interfaces;
-
-        var texts = blocked.Where(each => each.IsTestable).GroupBy(each => each.Link.Interface, each => each.Node).ToDictionary(
-            nodes => nodes.Key,
-            nodes => $"connections are reset when a VIP moves: {string.Join(", ", nodes.Distinct())} on {nodes.Key} returns no relayed "
-                + "segments. The network probably filters source addresses. Turn that filter off for the nodes, or set "
-                + "handover-interface, or set drain-timeout = 0s.");
-        problems.Clear(ProblemKind.RelayPath, subject => !texts.ContainsKey(subject));
-        foreach (var (subject, text) in texts)
-            problems.Raise(ProblemKind.RelayPath, subject, text);
-    }
-
-    private void PublishProofs()
-    {
-        var proofs = (from link in _links
-                      let proof = _result.Error is null ? _paths.Summarize(link.Interface, Observe(link)) : RelayProof.None
-                      from vip in link.Vips
-                      select KeyValuePair.Create(vip.Name, proof)).ToDictionary();
-        if (proofs.Count == Proofs.Count && proofs.All(each => each.Value == Proofs.GetValueOrDefault(each.Key)))
-            return;
-
-        Proofs = proofs;
-        engine.SetRelayProofs(proofs);
-        Changed?.Invoke();
-    }
-
     private void Publish()
     {
         ImmutableArray<RelayEndpoint> endpoints = [.. _links.Select(link => link.EndpointIn(_result)).OfType<RelayEndpoint>()];
@@ -570,9 +544,6 @@ public sealed partial class ConnectionRelay(
 
     [LoggerMessage(LogLevel.Information, "{Node} on {Interface} has {Cause}; its connections are reset when they are used")]
     private static partial void LogNodeLeft(ILogger logger, string node, string @interface, string cause);
-
-    [LoggerMessage(LogLevel.Warning, "A peer on {Interface} returns no relayed segments, so connections are reset when a VIP moves")]
-    private static partial void LogBlocked(ILogger logger, string @interface);
 
     [LoggerMessage(LogLevel.Warning, "Connections may be lost when a VIP moves: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);

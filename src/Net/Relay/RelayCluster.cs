@@ -42,6 +42,15 @@ public sealed record RelayMember(
     /// <summary>The names of the VIPs that it owns, drains or spreads; null if they are unknown.</summary>
     public ImmutableHashSet<string>? Vips { get; init; }
 
+    /// <summary>The VIPs that it owns, unless it only stands in during a shared outage.</summary>
+    public ImmutableHashSet<string> Owned { get; init; } = [];
+
+    /// <summary>See <see cref="ConnectionRelay.DatabaseVips"/>.</summary>
+    public ImmutableArray<string> Databases { get; init; } = [];
+
+    /// <summary>The VIPs that it keeps during its pause.</summary>
+    public ImmutableArray<string> Stays { get; init; } = [];
+
     /// <summary>True if its report announces a pause; see <see cref="AnnouncedPauses"/>.</summary>
     public bool IsPaused { get; init; }
 }

@@ -85,15 +85,20 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
     public Task AbortConnectionsAsync(VipSettings vip) => InvokeAsync(
         () =>
         {
-            foreach (var flow in vip.RelayedAddresses().SelectMany(prefix => TcpSockets.ListConnectionsTo(prefix.Address)))
-            {
-                // Another interface may have the same link-local address. Linux records the interface only for a link-local client.
-                var isScoped = flow.Local.IsIPv6LinkLocal && flow.InterfaceIndex != 0;
-                if (!isScoped || flow.InterfaceIndex == InterfaceInfo.Find(vip.Interface)?.Index)
-                    TcpSockets.Abort(flow);
-            }
-
+            AbortConnections(vip, _ => true);
             CloseQuicConnections(vip);
+            return true;
+        },
+        false);
+
+    public Task<ImmutableHashSet<string>> FindDatabaseVipsAsync(
+        IReadOnlyList<(VipSettings Vip, DatabasePorts Ports)> vips, bool needsListener) =>
+        InvokeAsync(() => DatabaseFlows.FindVips(vips, needsListener), []);
+
+    public Task AbortDatabaseSessionsAsync(VipSettings vip, DatabasePorts ports) => InvokeAsync(
+        () =>
+        {
+            AbortConnections(vip, ports.Contains);
             return true;
         },
         false);
@@ -157,6 +162,17 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
     }
 
     private static ImmutableArray<IPAddress> AddressesOf(VipSettings vip) => [.. vip.RelayedAddresses().Select(prefix => prefix.Address)];
+
+    private static void AbortConnections(VipSettings vip, Func<int, bool> hasPort)
+    {
+        foreach (var flow in vip.RelayedAddresses().SelectMany(prefix => TcpSockets.ListConnectionsTo(prefix.Address)))
+        {
+            // Another interface may have the same link-local address. Linux records the interface only for a link-local client.
+            var isScoped = flow.Local.IsIPv6LinkLocal && flow.InterfaceIndex != 0;
+            if (hasPort(flow.LocalPort) && (!isScoped || flow.InterfaceIndex == InterfaceInfo.Find(vip.Interface)?.Index))
+                TcpSockets.Abort(flow);
+        }
+    }
 
     // The proxy can notify the clients only until the next plan removes the address. A slow worker delays this thread once.
     private void CloseQuicConnections(VipSettings vip)

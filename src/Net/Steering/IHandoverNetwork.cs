@@ -23,6 +23,13 @@ public interface IHandoverNetwork : IDisposable
     /// <summary>Resets this node's TCP and QUIC connections to a VIP's addresses.</summary>
     Task AbortConnectionsAsync(VipSettings vip);
 
+    /// <summary>Returns the names of the VIPs to which this node has connections on the given ports.</summary>
+    /// <param name="needsListener">True to search the connections only if a program listens on such a port, which is far cheaper.</param>
+    Task<ImmutableHashSet<string>> FindDatabaseVipsAsync(IReadOnlyList<(VipSettings Vip, DatabasePorts Ports)> vips, bool needsListener);
+
+    /// <summary>Resets this node's TCP connections to the given ports of a VIP.</summary>
+    Task AbortDatabaseSessionsAsync(VipSettings vip, DatabasePorts ports);
+
     /// <summary>Adds a VIP's addresses to lo, so that this node serves them without owning them.</summary>
     /// <param name="lifetime">The time after which the kernel stops this automatically, even if the process has died.</param>
     /// <returns>The addresses at which the owner can reach this node; null on failure, which has been logged.</returns>

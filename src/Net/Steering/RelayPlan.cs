@@ -23,6 +23,9 @@ public sealed record RelayPlan(ImmutableArray<RelayLink> Links, ImmutableArray<V
     /// <summary>The TCP endpoints of the HTTP frontends.</summary>
     public ImmutableArray<IPEndPoint> HttpBinds { get; init; } = [];
 
+    /// <inheritdoc cref="Steering.DatabasePorts.Of"/>
+    public ImmutableDictionary<string, DatabasePorts> DatabasePorts { get; init; } = [];
+
     /// <summary>Null without HTTP/3.</summary>
     public QuicRouting? Quic { get; init; }
 

@@ -259,7 +259,17 @@ internal sealed class RelayScript
             $"meta l4proto udp goto first{n}",
             "meta l4proto != tcp accept",
             $"{Syn} goto first{n}",
-            $"meta priority {RelayTags.Recognized} fib daddr type local accept",
+            $"meta priority {RelayTags.Recognized} fib daddr type local accept");
+
+        // A node without the address denies the sessions of a database, even while its process is stalled. The owner then resets them.
+        foreach (var same in link.Vips.GroupBy(vip => _plan.DatabasePorts.GetValueOrDefault(vip.Name)?.FormatMatch()))
+        {
+            if (same.Key is { } ports && string.Join(", ", _rules.AddressesOf(same).Distinct()) is { Length: > 0 } vips)
+                _rules.AddRule($"query{n}", $"{Ip} daddr {{ {vips} }} {ports} {DrainRules.IsNotOnInterface} goto back{n}");
+        }
+
+        _rules.AddChain(
+            $"query{n}",
             $"{EndsOpening} goto deliver{n}",
             $"{Flow} @opening goto deliver{n}",
             $"{_sentinel.IsUnknown} goto back{n}",

@@ -12,6 +12,9 @@ public sealed class PauseReviewTests
     private static readonly NodeConfiguration Settings = Samples.Settings(
         "h1", [.. Samples.Vips(1).Select(vip => vip with { DrainTimeout = TimeSpan.FromMinutes(1), Requires = ["app"] })]);
 
+    private static readonly NodeConfiguration WithDefaults =
+        Settings with { Vips = [Settings.Vips[0] with { HasDefaultDrain = true }] };
+
     private static readonly ClusterSnapshot Pair =
         Snapshots.Of(2).Owning("h1", "v1").Reporting("h2", report => report with { PausedPeers = [] });
 
@@ -52,6 +55,30 @@ public sealed class PauseReviewTests
         Assert.Equal("h1", PlacementPlanner.CreatePlan(InputOf(returning)).Rankings["v1"].Nodes[0]);
         Assert.Equal("v1 has not moved back", Review(returning).PendingReturn);
     }
+
+    [Fact]
+    public void Vip_with_database_sessions_stays_if_the_peers_reserve_it()
+    {
+        var busy = Pair.Reporting("h1", report => report with { Databases = ["v1"] });
+        Assert.Equal("v1", Assert.Single(ReviewDefaults(busy).Movable));
+
+        var snapshot = busy.Reporting("h2", report => report with { Reserved = [], FailedBackends = ["app"] });
+        var outlook = ReviewDefaults(snapshot);
+        Assert.Equal(("v1", 0, null), (Assert.Single(outlook.Stays), outlook.Movable.Length, outlook.Obstacle));
+
+        // The last session may end during the pause.
+        snapshot = snapshot.Reporting("h1", report => report with { IsPaused = true, Drained = true, Stays = ["v1"], Databases = null })
+            .Reporting("h2", report => report with { PausedPeers = ["h1"] });
+        Assert.Null(ReviewDefaults(snapshot).PendingDeparture);
+        Assert.Equal("h1", snapshot.FindPausedOwner("v1"));
+    }
+
+    [Fact]
+    public void Vip_without_database_sessions_moves() =>
+        Assert.Empty(ReviewDefaults(Pair.Reporting("h2", report => report with { Reserved = [] })).Stays);
+
+    private static GuardianMessages.PauseOutlook ReviewDefaults(ClusterSnapshot snapshot) =>
+        new PauseReview(WithDefaults, snapshot, InputOf(snapshot)).Evaluate();
 
     private static GuardianMessages.PauseOutlook Review(ClusterSnapshot snapshot) =>
         new PauseReview(Settings, snapshot, InputOf(snapshot)).Evaluate();

@@ -44,6 +44,19 @@ public sealed class FakeHandover : IHandoverNetwork
 
     public Task AbortConnectionsAsync(VipSettings vip) => RecordCall($"abort {vip.Name}");
 
+    /// <summary>The port on which every VIP has a session of another program; 0 for none.</summary>
+    public int OtherPort { get; set; }
+
+    public Task<ImmutableHashSet<string>> FindDatabaseVipsAsync(
+        IReadOnlyList<(VipSettings Vip, DatabasePorts Ports)> vips, bool needsListener) =>
+        Task.FromResult(vips.Where(each => each.Ports.Contains(OtherPort)).Select(each => each.Vip.Name).ToImmutableHashSet());
+
+    public Task AbortDatabaseSessionsAsync(VipSettings vip, DatabasePorts ports)
+    {
+        OtherPort = 0;
+        return RecordCall($"abort database {vip.Name}");
+    }
+
     /// <summary>All connections go to port 80.</summary>
     public Task<int> CountOtherConnectionsAsync(VipSettings vip, IReadOnlySet<int> ports) =>
         Task.FromResult(ports.Contains(80) ? 0 : Connections);

@@ -69,6 +69,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
     {
         _settings = settings;
         _relay.AddFrontendPorts(settings.Frontends.SelectMany(frontend => frontend.Binds, (_, bind) => bind.Port));
+        _relay.SetDatabasePorts(DatabasePorts.Of(settings));
         var expectedPeers = settings.Seeds.Length - 1;
         _relay.Configure(settings.Vips, settings.Node.SilenceGrace, expectedPeers, QuicRouting.Of(settings), HttpGrace.Of(settings));
         _services.DataPlane.SetDrainingAddresses(_relay.DrainingAddresses);
@@ -114,6 +115,9 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         Vips = report is { Kept: { } kept }
             ? [.. report.Owned.Select(owned => owned.Vip), .. kept, .. (report.Seats ?? []).Select(seat => seat.Vip)]
             : null,
+        Owned = [.. (report?.Owned ?? []).Where(owned => !owned.IsTentative).Select(owned => owned.Vip)],
+        Databases = report?.Databases ?? [],
+        Stays = report?.Stays ?? [],
         IsPaused = report is { IsPaused: true },
     };
 

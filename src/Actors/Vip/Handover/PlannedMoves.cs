@@ -18,6 +18,9 @@ public sealed class PlannedMoves(ConnectionRelay relay)
     /// <inheritdoc cref="Messages.ClusterMessages.NodeReport.Reclaims"/>
     public IReadOnlyList<string>? Reclaims { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <inheritdoc cref="Messages.ClusterMessages.NodeReport.Stays"/>
+    public IReadOnlyList<string>? Stays { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     internal OutsideOwners OutsideOwners { get; } = new(relay);
 
     /// <summary>True if a provider may still route a VIP to this node, and another node remains that can claim it.</summary>

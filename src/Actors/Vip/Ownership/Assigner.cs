@@ -101,6 +101,8 @@ internal sealed class Assigner(
 
     private Assignment WithOwner(Assignment first, VipSettings vip)
     {
+        if (snapshot.FindPausedOwner(vip.Name) is { } paused && paused != _self)
+            return Wait($"{paused} keeps it during its upgrade");
         if (snapshot.Owners().GetValueOrDefault(vip.Name) is not { } owner || owner == _self)
             return first with { Owner = _foreign.GetValueOrDefault(vip.Name)?.Address };
         if (AwaitsListeners)

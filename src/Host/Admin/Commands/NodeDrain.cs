@@ -63,6 +63,8 @@ internal sealed class NodeDrain(NodeConsole console, string node, Action<string>
         var lines = drained.Text.Split('\n');
         var stays = moved.Count > 0 && IsLastInService((await console.Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows);
         lines[0] += stays ? NoSuccessor : DescribeDeadline(console.Settings.Vips.Where(vip => served.Contains(vip.Name)));
+        if (!stays && moved.Intersect(service.DatabaseVips).ToList() is [_, ..] databases)
+            lines[0] += $"; the sessions of a database on {NameList.Format(databases)} are reset at the move";
         drained = drained with { Text = string.Join('\n', lines) };
         if (maxWait is null)
             return drained;

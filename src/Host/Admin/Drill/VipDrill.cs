@@ -88,6 +88,8 @@ internal sealed class VipDrill(NodeConsole console, Action<string> progress)
 
         var group = console.Settings.Vips
             .Where(each => each.Name == vip.Name || (vip.Together is not null && each.Together == vip.Together));
+        if ((await console.GetServiceAsync()).DatabaseVips.Intersect(group.Select(each => each.Name)).Any())
+            return row with { Result = Skipped, Detail = "a move would reset the sessions of a database" };
         foreach (var member in group)
         {
             // Skip the move if the successor reports a fault, because the drill would then cause a real outage.

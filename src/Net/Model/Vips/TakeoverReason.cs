@@ -12,6 +12,7 @@ public enum TakeoverReason
     RelayUntested,
     FalseTakeover,
     RelayBlocked,
+    Database,
     NoRelay,
     Program,
     Provider,

@@ -181,6 +181,9 @@ public sealed record VipSettings(
     /// </summary>
     public TimeSpan DrainTimeout { get; init; }
 
+    /// <summary>True unless <see cref="DrainTimeout"/> is written. The sessions of a database then end at any move.</summary>
+    public bool HasDefaultDrain { get; init; }
+
     /// <summary>Whether the owner serves all clients or distributes them across the nodes.</summary>
     public VipSpread Spread { get; init; }
 
@@ -192,7 +195,7 @@ public sealed record VipSettings(
     /// </summary>
     public string? HandoverInterface { get; init; }
 
-    /// <summary>True if a move takes so long that the VIP is not moved merely to balance the nodes.</summary>
+    /// <summary>True if a move takes so long, or costs so much, that the VIP is not moved merely to balance the nodes.</summary>
     public bool IsSlowToMove { get; init; }
 
     /// <summary>

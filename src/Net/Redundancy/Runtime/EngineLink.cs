@@ -161,6 +161,8 @@ internal sealed class EngineLink
 
     public LinkIsolation Isolation { get; } = new();
 
+    public UplinkState Uplink { get; } = new();
+
     /// <summary>The routers that this node's routes use, as of the last lookup.</summary>
     public NeighbourEntry[] Gateways { get; set; } = [];
 

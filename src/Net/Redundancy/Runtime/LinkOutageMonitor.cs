@@ -58,6 +58,15 @@ internal sealed class LinkOutageMonitor(VipTable vips, VipStepper stepper, Annou
         return true;
     }
 
+    /// <summary>Restarts Master_Down_Timer while the owner is being upgraded and keeps the VIP, and returns true in that case.</summary>
+    public bool TryDeferForUpgrade(VipMachine machine, long now)
+    {
+        if (vips.RelayProofs.GetValueOrDefault(machine.Vip.Name) is not { IsReserved: true })
+            return false;
+        vips.Timers.Start(machine.Slot, RedundancyTimer.MasterDown, now + RetryInterval);
+        return true;
+    }
+
     /// <summary>True without a carrier, and after its return while the switch port may still be blocking.</summary>
     public static bool IsClosed(EngineLink link, long now) =>
         !link.IsUp || (link.HeardAt < link.UpAt && now - link.UpAt < MaxBlockingTime);

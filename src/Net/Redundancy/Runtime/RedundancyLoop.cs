@@ -31,6 +31,7 @@ internal sealed class RedundancyLoop
     private readonly IsolationDetector _isolation;
     private readonly SyncGroupMonitor _syncGroups;
     private readonly SoleNodeMonitor _soleNode;
+    private readonly UplinkMonitor _uplinks;
     private readonly LinkOutageMonitor _outages;
     private readonly SegmentObserver _observer;
     private readonly DropLog _drops;
@@ -59,6 +60,7 @@ internal sealed class RedundancyLoop
         _peers = new HeartbeatMonitor(_vips, _stepper, Stalls, notifier, environment) { HeartbeatsLost = _observer.ReportContest };
         _lossAnnouncer = new PacketLossAnnouncer(_vips, Announcer, _peers);
         _isolation = new IsolationDetector(_vips, _peers.Prober, _peers.Events, background);
+        _uplinks = new UplinkMonitor(_vips, _stepper, _peers.Prober);
         _syncGroups = new SyncGroupMonitor(_vips, _stepper);
         _soleNode = new SoleNodeMonitor(_vips, _stepper);
         _outages = new LinkOutageMonitor(_vips, _stepper, Announcer);
@@ -170,6 +172,7 @@ internal sealed class RedundancyLoop
         _lossAnnouncer.Poll(now);
         _gateways.Poll(now);
         _isolation.Poll(now);
+        _uplinks.Poll(now);
         _observer.Poll(now);
     }
 
@@ -188,6 +191,7 @@ internal sealed class RedundancyLoop
         AnnouncementDelay.OnWakeUp(_vips, _vips.Now - _peers.Next);
         _peers.Poll();
         _isolation.Poll(_vips.Now);
+        _uplinks.Poll(_vips.Now);
     }
 
     /// <summary>Starts the periodic work that runs while any VIP is open.</summary>
@@ -232,7 +236,8 @@ internal sealed class RedundancyLoop
             if (Announcer.TryDefer(machine, timer, now))
                 continue;
             if (timer == RedundancyTimer.MasterDown
-                && (_newVips.TryDeferTakeover(machine, now)
+                && (_outages.TryDeferForUpgrade(machine, now)
+                    || _newVips.TryDeferTakeover(machine, now)
                     || _outages.TryDeferTakeover(machine, now)
                     || _syncGroups.TryDeferTakeover(machine, now)
                     || ReturningOwner.TryDeferPreemption(_vips, machine, now)

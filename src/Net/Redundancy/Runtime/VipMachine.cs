@@ -73,12 +73,18 @@ internal sealed class VipMachine
     /// </summary>
     public bool WasStalled { get; set; }
 
+    /// <summary>See <see cref="Heartbeats.UplinkMonitor"/>.</summary>
+    public bool LacksUplink { get; set; }
+
     public LinkOutage Outage { get; } = new();
 
     /// <summary>The priority on the wire.</summary>
     public byte EffectivePriority => Vip.IsAddressOwner
         ? byte.MaxValue
-        : Math.Max(Outage.MinPriority, OwnerPriority.Adjust(Outage.Limit(PlannedPriority), TrackWeight, IsSoleNode, WasStalled));
+        : Math.Max(Outage.MinPriority, OwnerPriority.Adjust(LimitedPriority, TrackWeight, IsSoleNode, WasStalled));
+
+    private byte LimitedPriority =>
+        LacksUplink ? OwnerPriority.WithoutUplink(Outage.Limit(PlannedPriority)) : Outage.Limit(PlannedPriority);
 
     /// <summary>Index in the timer table.</summary>
     public int Slot { get; }

@@ -27,6 +27,7 @@ internal static class TcpSockets
     private const byte FinWait2 = 5;            // TCP_FIN_WAIT2, linux/tcp_states.h
     private const byte Established = 1;
     private const byte CloseWait = 8;
+    private const byte Listen = 10;
 
     // The TCP states in which data may still be in transit: ESTABLISHED, SYN_RECV, FIN_WAIT1, FIN_WAIT2, CLOSE_WAIT, LAST_ACK, CLOSING,
     // NEW_SYN_RECV.
@@ -85,6 +86,15 @@ internal static class TcpSockets
                 BinaryPrimitives.ReadUInt16BigEndian(body[4..]));
         }
     }
+
+    /// <summary>Passes the address and port of each listener to the visitor; null for a wildcard. Scans no connections.</summary>
+    /// <exception cref="LinuxException">The kernel does not support the query.</exception>
+    public static void VisitListeners(Action<WireAddress?, int> visitor) => DumpAllSockets(1u << Listen, (body, size) =>
+    {
+        var address = body.Slice(8, size);
+        var port = BinaryPrimitives.ReadUInt16BigEndian(body[4..]);
+        visitor(address.ContainsAnyExcept((byte)0) ? WireAddress.Read(address) : default(WireAddress?), port);
+    });
 
     /// <summary>
     /// Aborts a connection with RST to the client. It is not an error if the connection has already ended or the kernel lacks the

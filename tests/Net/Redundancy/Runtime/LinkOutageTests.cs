@@ -54,6 +54,44 @@ public sealed class LinkOutageTests : IDisposable
         Assert.Equal((false, state), (_test.Link.Isolation.IsIsolated, _test.StateOf(51)));
     }
 
+    [Theory]
+    [InlineData(false, false, VipState.Backup)]
+    [InlineData(false, true, VipState.Master)]
+    [InlineData(true, false, VipState.Master)]
+    public void Owner_that_only_a_neighbour_has_reached_yields_if_preemption_is_off(bool preempts, bool reachesGateway, VipState state)
+    {
+        var gateway = new NeighbourEntry(0x0a4d0001, new MacAddress(0x0200_0000_0009), IsGateway: true);
+        var guest = new NeighbourEntry(0x0a4d0015, new MacAddress(0x0200_0000_0015), IsGateway: false);
+        _test.Neighbours = [gateway, guest];
+        _test.RepliesToProbe = arp => arp.TargetIp == guest.Address || (reachesGateway && arp.TargetIp == gateway.Address);
+        _test.Vips.Open(Vip() with { Preempt = preempts }, OwnerPriority.Provisional, _test.Link);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
+        HearPeer();
+        _test.RunFor(5000);
+        Assert.False(_test.Link.Isolation.IsIsolated);
+
+        _test.RepliesToProbe = _ => true;
+        _test.RunFor(1000);
+        _test.ReceiveAdvert(OwnerPriority.Uncertain);
+
+        Assert.Equal(state, _test.StateOf(51));
+    }
+
+    [Fact]
+    public void Backup_does_not_take_a_reserved_vip_until_the_reservation_ends()
+    {
+        _test.Vips.Open(Vip(), 100, _test.Link);
+        _test.ReceiveAdvert(OwnerPriority.Planned);
+        _test.Loop.SetRelayProofs(new Dictionary<string, RelayProof> { ["web"] = RelayProof.None with { IsReserved = true } });
+        _test.RunFor(5000);
+        Assert.Equal(VipState.Backup, _test.StateOf(51));
+
+        _test.Loop.SetRelayProofs(new Dictionary<string, RelayProof>());
+        _test.RunFor(200);
+
+        Assert.Equal(VipState.Master, _test.StateOf(51));
+    }
+
     private void LoseCarrier()
     {
         _test.Loop.Links.OnLinkNotice(new LinkNotice(7, false, false));

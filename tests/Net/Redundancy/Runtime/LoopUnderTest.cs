@@ -273,7 +273,7 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IBackgroundWork,
 
     void IBackgroundWork.FindProbeTargets(EngineLink link) => link.Isolation.Neighbours = Neighbours;
 
-    void IBackgroundWork.FindGateways(EngineLink link) => link.Gateways = Neighbours;
+    void IBackgroundWork.FindGateways(EngineLink link) => link.Gateways = Array.FindAll(Neighbours, each => each.IsGateway);
 
     void IBackgroundWork.CreateLink(VipMachine machine) => LinksRequested.Add(machine);
 

@@ -228,6 +228,12 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
             // A stopped peer may be cut off together with this node, so its kernel does not outweigh a silent gateway.
             if (link.Isolation.Neighbours is not [{ IsGateway: true } gateway, ..] || gateway.Address == sender || !link.IsPeer(sender))
                 link.Isolation.OnReply(now);
+            foreach (var router in link.Gateways)
+            {
+                if (router.Address == sender)
+                    link.Uplink.OnReply(now);
+            }
+
             OnProbeReply(link, sender, start);
         }
     }
