@@ -8,6 +8,11 @@ public sealed class LabException(string message) : Exception(message);
 /// <summary>Runs programs and reads what they print. No shell is involved: arguments are passed as they are.</summary>
 public static class Shell
 {
+    /// <summary>Every program of the lab inherits it with the value on, so that a cluster needs no key.</summary>
+    public const string InsecureVariable = "HAACTORS_INSECURE_CLUSTER";
+
+    static Shell() => Environment.SetEnvironmentVariable(InsecureVariable, "on");
+
     /// <summary>Runs a program to its end and returns its standard output.</summary>
     /// <exception cref="LabException">It could not be started, took longer than a minute, or its exit status is not 0.</exception>
     public static string Run(string program, params string[] arguments)

@@ -73,6 +73,9 @@ public sealed record ClusterSettings(
     /// <summary>True if the file has no cluster settings and there is no key, so the node starts with its cluster port closed.</summary>
     public bool IsStandalone { get; init; }
 
+    /// <summary>True if the operator permits a cluster without a key or certificates.</summary>
+    public bool IsInsecure { get; init; }
+
     /// <summary>True if any machine that can reach the cluster port can join the cluster.</summary>
     public bool IsUnauthenticated => Tls is null && Key is null;
 

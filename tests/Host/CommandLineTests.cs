@@ -62,14 +62,6 @@ public sealed class CommandLineTests : CommandTest
     }
 
     [Fact]
-    public void Check_warns_about_an_unauthenticated_cluster()
-    {
-        var file = Files.Write("node.conf", TestConfig.Node + "ha.cluster.seeds = [\"10.77.0.11:4053\"]");
-        Assert.Equal(ExitStatus.Success, CheckCommand.Run(file, TestConfig.Machine, Output, Errors));
-        Assert.StartsWith("note: any host that can reach 10.77.0.11:4053 can join this cluster", Errors.ToString());
-    }
-
-    [Fact]
     public void Check_warns_about_an_interface_that_does_not_exist()
     {
         var file = Files.Write("node.conf", "ha.node { interface = wlan7, address = 10.9.0.1 }");

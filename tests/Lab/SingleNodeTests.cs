@@ -38,7 +38,7 @@ public sealed class SingleNodeTests
     }
 
     [SkippableFact]
-    public void Cluster_port_stays_closed_until_a_second_node_appears_and_then_shows_in_a_good_status()
+    public void Insecure_cluster_port_stays_closed_until_a_second_node_appears_and_then_shows_in_a_good_status()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));
         using var first = new LabNode("a", "10.77.0.11", Programs.Folder);
@@ -58,7 +58,24 @@ public sealed class SingleNodeTests
     }
 
     [SkippableFact]
-    public void Cluster_join_opens_the_cluster_port()
+    public void Nodes_without_a_key_share_a_vip_with_closed_cluster_ports()
+    {
+        using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));
+        using var first = new LabNode("a", "10.77.0.11", Programs.Folder) { Environment = { $"{Shell.InsecureVariable}=off" } };
+        using var second = new LabNode("b", "10.77.0.12", Programs.Folder) { Environment = { $"{Shell.InsecureVariable}=off" } };
+        Programs.Start(Vips, first);
+        Poll.Until(() => LabNetwork.ReadAddresses("a").Contains(Vip), "the first node serves");
+        Programs.Start(Vips, second);
+
+        Poll.Until(() => first.Pbm("status").Output.Contains("A cluster key would add"), "the notice");
+        Assert.NotEqual(0, first.Pbm("cluster", "join", "-a", "akka.tcp://ha@10.77.0.12:4053").Status);
+        Assert.DoesNotContain(":4053", ListenersOf(first) + ListenersOf(second));
+        first.Kill();
+        Poll.Until(() => LabNetwork.ReadAddresses("b").Contains(Vip), "the second node takes over");
+    }
+
+    [SkippableFact]
+    public void Cluster_join_opens_the_insecure_cluster_port()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
         using var node = new LabNode("a", "10.77.0.11", Programs.Folder);

@@ -6,6 +6,8 @@ namespace HaActors.Config.Nodes;
 /// <summary>Reads <c>ha.cluster</c>.</summary>
 internal static class ClusterReader
 {
+    public const string InsecureVariable = "HAACTORS_INSECURE_CLUSTER";
+
     private static readonly string[][] ClusterBlocks = [["ha", "cluster"], ["akka", "cluster"], ["akka", "remote"]];
 
     /// <param name="root">The whole configuration, without defaults.</param>
@@ -31,6 +33,7 @@ internal static class ClusterReader
             tls)
         {
             Key = ClusterKeyReader.Read(section, tls is not null),
+            IsInsecure = section.GetBool("insecure") || (section.FindOwn("insecure") is null && IsInsecureByDefault()),
         };
         section.RejectUnknownKeys();
         var hasSettings = ClusterBlocks.Any(path => root.Find(path) is ConfigObject block && WrittenValue.FromTree(block).Any(IsSet));
@@ -38,5 +41,8 @@ internal static class ClusterReader
     }
 
     // An empty value, such as seeds = [], only repeats that the node runs alone.
-    private static bool IsSet(WrittenValue value) => value.Value is not ("" or "[ ]" or "{ }");
+    private static bool IsSet(WrittenValue value) => value.Value is not ("" or "[ ]" or "{ }") && value.Path != "ha.cluster.insecure";
+
+    private static bool IsInsecureByDefault() =>
+        Environment.GetEnvironmentVariable(InsecureVariable)?.ToLowerInvariant() is "on" or "true" or "yes" or "1";
 }

@@ -38,6 +38,7 @@ internal static class CheckCommand
         using var variables = piped is null ? ServiceEnvironment.Borrow(file, errors) : ServiceEnvironment.Borrow(piped, errors);
         using var loader = NodeLoader.CreateReadOnly(SourceOf(file, piped), stateFolder);
         loader.AcceptsOtherFile = true;
+        loader.HasPeers = RunningRelease.HasUnconfiguredPeers;
         var result = loader.Load(new HaConfigReader(interfaces, Environment.MachineName)).RefuseUndecided();
         if (result.Own is { } own && ApplyReader.ReadClusterName(own.Root) is { } name && loader.StoreOf(name)?.IsPermitted() == false)
         {

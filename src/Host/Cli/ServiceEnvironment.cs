@@ -1,4 +1,5 @@
 using HaActors.Config;
+using HaActors.Config.Nodes;
 using HaActors.Config.Syntax;
 using HaActors.PbmProtocol;
 
@@ -28,7 +29,8 @@ internal sealed class ServiceEnvironment : IDisposable
     /// <inheritdoc cref="Borrow(string, TextWriter)"/>
     public static ServiceEnvironment Borrow(ConfigText text, TextWriter notes)
     {
-        var missing = EnvironmentVariables.Find(text).Where(name => Environment.GetEnvironmentVariable(name) is null).ToList();
+        var missing = EnvironmentVariables.Find(text).Union([ClusterReader.InsecureVariable])
+            .Where(name => Environment.GetEnvironmentVariable(name) is null).ToList();
         if (missing.Count == 0 || RunningRelease.FindProcess(FindSocket(text, missing)) is not { } node)
             return new([]);
 

@@ -164,8 +164,9 @@ internal static partial class NodeProcess
                     AddFlush = state.AddFlush,
                 };
             Task.WaitAny(firstLookups, signals.StopRequested);
-            var running = new NodeRunner(reloader, services, environment, new UpgradeSteps(parts, arrival, logger))
-                .RunAsync(arrival is null ? AwaitWorker : null, errors);
+            var runner = new NodeRunner(reloader, services, environment, new UpgradeSteps(parts, arrival, logger));
+            _ = RecordAuthenticationAsync(state.OpenAuthentication(), reloader, runner.Started);
+            var running = runner.RunAsync(arrival is null ? AwaitWorker : null, errors);
             arrival?.UnblockSignalsWhenComplete(running);
             return running.GetAwaiter().GetResult();
         }
@@ -184,6 +185,16 @@ internal static partial class NodeProcess
             arrival?.Abandon();
             DisposeInOrder(logger, redundancy, handover, bans, dataPlane ?? proxy, tracks, checks, notify, state);
         }
+    }
+
+    /// <summary>Waits for the start, because a failed <c>invite</c> takes its new key back.</summary>
+    private static async Task RecordAuthenticationAsync(StateFile<string>? file, Reloader reloader, Task started)
+    {
+        var folder = reloader.Loaded.Own?.Folder ?? "";
+        if (file is null || reloader.Current.Cluster.IsUnauthenticated || file.Load() == folder)
+            return;
+        await started;
+        await file.SaveAsync(folder);
     }
 
     /// <summary>The jobs that need no actors. <see cref="NodeRunner"/> lists the others.</summary>

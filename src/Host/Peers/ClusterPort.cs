@@ -7,8 +7,9 @@ using AkkaSetup = Akka.Actor.Setup.Setup;
 namespace HaActors.Host.Peers;
 
 /// <summary>
-/// Decides whether <see cref="PeerTransport"/> listens. A node without cluster settings keeps its port closed until there is evidence that
-/// it belongs to a cluster after all, for example as a first node that only the other nodes' files name. One per process. Thread-safe.
+/// Decides whether <see cref="PeerTransport"/> listens. A node without a key and cluster settings keeps its port closed. In a laboratory,
+/// it opens the port on evidence of a cluster, for example as a first node that only the other nodes' files name. One per process.
+/// Thread-safe.
 /// </summary>
 internal sealed partial class ClusterPort : AkkaSetup
 {
@@ -17,7 +18,9 @@ internal sealed partial class ClusterPort : AkkaSetup
     private readonly TaskCompletionSource _needed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly IPEndPoint _endpoint;
     private readonly bool _isExposedIfOpen;
+    private readonly bool _isInsecure;
     private readonly ILogger _logger;
+    private volatile SegmentMonitor? _segment;
     private volatile bool _isOpen;
     private volatile IPAddress[] _recentPeers = [];
 
@@ -25,6 +28,7 @@ internal sealed partial class ClusterPort : AkkaSetup
     {
         _endpoint = new IPEndPoint(settings.Services.Node.Address, settings.Cluster.Port);
         _isExposedIfOpen = settings.Cluster.IsUnauthenticated && !IPAddress.IsLoopback(_endpoint.Address);
+        _isInsecure = settings.Cluster.IsInsecure;
         _logger = logger;
         if (!settings.Cluster.IsStandalone)
             _needed.SetResult();
@@ -36,28 +40,43 @@ internal sealed partial class ClusterPort : AkkaSetup
     /// <summary>The addresses from which the latest peers have connected.</summary>
     public IEnumerable<IPAddress> RecentPeers => _recentPeers;
 
-    /// <summary>The notice for the status if other hosts can join without authentication; otherwise null.</summary>
-    public string? Notice => _isOpen && _isExposedIfOpen
-        ? $"Note: the cluster port {_endpoint} has no key, so any host that reaches it can join. Run haactors cluster-key."
-        : null;
-
-    /// <param name="reason">Completes the sentence "opening the cluster port because".</param>
-    public void Open(string reason)
+    /// <summary>What the status reports about a missing key, or null.</summary>
+    public string? Notice
     {
-        if (_needed.TrySetResult())
-            LogOpening(_logger, _endpoint, reason);
+        get
+        {
+            if (_isOpen && _isExposedIfOpen)
+                return $"Note: the cluster port {_endpoint} has no key, so any host that reaches it can join. Run haactors cluster-key.";
+            return !Needed.IsCompleted && _segment?.Current.Peers is [var peer, ..]
+                ? $"Note: this node and {peer.Addresses[0]} fail over by VRRP or CARP, but are not a cluster. A cluster key would add "
+                    + "moves that keep connections, and a shared configuration, health checks and bans. Run haactors invite."
+                : null;
+        }
     }
 
-    /// <summary>Opens the port as soon as another node with this cluster's name sends heartbeats on the segment of a VIP.</summary>
+    /// <summary>True if any host can join, although the operator has not permitted that.</summary>
+    public bool IsUnsafe => _isOpen && _isExposedIfOpen && !_isInsecure;
+
+    /// <summary>Returns false if the port stays closed, because any host could join.</summary>
+    /// <param name="reason">Completes the sentence "opening the cluster port because".</param>
+    public bool TryOpen(string reason)
+    {
+        if ((_isInsecure || !_isExposedIfOpen) && _needed.TrySetResult())
+            LogOpening(_logger, _endpoint, reason);
+        return Needed.IsCompleted;
+    }
+
+    /// <summary>Tries to open the port as soon as another node with this cluster's name sends heartbeats on the segment of a VIP.</summary>
     public void OpenForPeersOn(SegmentMonitor segment)
     {
+        _segment = segment;
         segment.Changed += OpenIfPeerIsPresent;
         OpenIfPeerIsPresent();
 
         void OpenIfPeerIsPresent()
         {
             if (!Needed.IsCompleted && segment.Current.Peers is [var peer, ..])
-                Open($"another node runs at {peer.Addresses[0]}");
+                TryOpen($"another node runs at {peer.Addresses[0]}");
         }
     }
 

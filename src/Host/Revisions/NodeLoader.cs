@@ -25,6 +25,9 @@ internal sealed class NodeLoader(ConfigSource own, Func<string, RevisionStore?> 
     /// </summary>
     public bool AcceptsOtherFile { get; set; }
 
+    /// <inheritdoc cref="KeyRequirement.HasRunningPeers"/>
+    public Func<HostSettings, bool>? HasPeers { get; set; }
+
     /// <summary>The uncommitted bundle that takes the place of the stored revision during a rollout, or null.</summary>
     public string? TrialBundle { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
@@ -51,7 +54,8 @@ internal sealed class NodeLoader(ConfigSource own, Func<string, RevisionStore?> 
         var members = StoredState.ReadMembers(MemberFolder);
         var name = members?.Self?.Node ?? members?.Name;
         reader = reader.WithUndecided().WithOverlays(FindOverlay).WithEnrollment(file => FindEnrollment(file, members?.Self), name);
-        return own.Read(reader, number);
+        var key = new KeyRequirement(MemberFolder, members, StoredState.ReadAuthentication(MemberFolder)) { HasRunningPeers = HasPeers };
+        return key.ApplyTo(own.Read(reader, number), AcceptsOtherFile);
     }
 
     /// <summary>Returns a warning if the node has a revision, but runs its own file although that file does not ask for it.</summary>

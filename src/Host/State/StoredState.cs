@@ -23,11 +23,12 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
     private const string MemberFile = Enrollment.FileName, PrimaryFile = "primaries.json", AlertFile = "alerts.json";
     private const string RootFile = "root-fingerprint", VipFile = "vips.json", IncidentFile = "incidents.json";
     private const string MailFile = "mailboxes.json", UndecidedFile = "undecided";
+    private const string AuthenticationFile = "authenticated";
 
     public static readonly string[] FileNames =
     [
         IntentFile, BanFile, DiscoveryFile, TemplateFile, MemberFile, PrimaryFile, AlertFile, RootFile, VipFile, IncidentFile, MailFile,
-        UndecidedFile,
+        UndecidedFile, AuthenticationFile,
     ];
 
     // Combines the frequent changes of discovery and name resolution into one write.
@@ -78,6 +79,15 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
         return TryDecode(path, format) is null ? format.Decode(File.ReadAllBytes(path)) : [];
     }
 
+    /// <summary>Returns <see cref="KeyRequirement.AuthenticatedFolder"/>, which is empty if its file cannot be read.</summary>
+    public static string? ReadAuthentication(string? folder)
+    {
+        if (folder is null || Path.Combine(folder, AuthenticationFile) is var path && !File.Exists(path))
+            return null;
+        var format = new AuthenticationFormat();
+        return TryDecode(path, format) is null ? format.Decode(File.ReadAllBytes(path)) : "";
+    }
+
     /// <summary>Replaces the record from outside the running node. Null deletes it.</summary>
     public static void WriteMembers(string folder, MemberList? members)
     {
@@ -107,6 +117,8 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
     public StateFile<string>? OpenRootFingerprint() => Open(RootFile, new RootFingerprintFormat());
 
     public StateFile<IReadOnlyCollection<string>>? OpenUndecided() => Open(UndecidedFile, new UndecidedFormat());
+
+    public StateFile<string>? OpenAuthentication() => Open(AuthenticationFile, new AuthenticationFormat());
 
     public MailboxState OpenMailboxes()
     {

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Text.RegularExpressions;
 using HaActors.Config;
+using HaActors.Config.Credentials;
 using HaActors.Config.Values;
 using HaActors.Host.Cli;
 using HaActors.Net.Certificates;
@@ -64,6 +65,14 @@ public sealed partial class ExampleConfigurationTests : IDisposable
                 Assert.DoesNotMatch("password|auth|login", example);
         });
 
+    [Theory]
+    [MemberData(nameof(Pages))]
+    public void Page_that_writes_seeds_has_the_command_for_the_key(string page)
+    {
+        if (ManualPages.Blocks(page, "hocon").Any(example => example.Contains("seeds", StringComparison.Ordinal)))
+            Assert.Contains("haactors cluster-key", ManualPages.Read(page));
+    }
+
     [Fact]
     public void Example_file_of_the_package_is_valid() =>
         Assert.True(Check(ManualPages.Read("packaging/example.conf"), out var errors), errors);
@@ -81,6 +90,7 @@ public sealed partial class ExampleConfigurationTests : IDisposable
     {
         var certificate = _ca.Issue("example.com", "10.77.0.11");
         File.WriteAllText(Path.Combine(_ca.Folder, "internal-ca.key"), InternalRoot.Generate(DateTime.UtcNow));
+        File.WriteAllText(Path.Combine(_ca.Folder, "cluster.key"), ClusterKey.GenerateFileText());
         var variable = example.Contains("${API_KEY}", StringComparison.Ordinal) ? "API_KEY = example\n" : "";
         Write("prelude.conf", variable + PreludeOf(example));
         return Write("example.conf", "include \"prelude.conf\"\n" + (RootKey().IsMatch(example) ? example : $"ha {{\n{example}\n}}"));

@@ -142,7 +142,7 @@ def start_pair():
         serve(node, ip(200 + OCTETS[node]), 2222)
         if IS_STACKED:
             on(node, "ipvsadm -R", f"-A -t {DIRECT}:7001 -s rr\n-a -t {DIRECT}:7001 -r {ip('s')}:7001 -g\n")
-        start(node, device, f'''cluster.seeds = {json.dumps([f"{ip(each)}:4053" for each in NODES])}
+        start(node, device, f'''cluster.insecure = on, cluster.seeds = {json.dumps([f"{ip(each)}:4053" for each in NODES])}
             node.shutdown-timeout = 2s
             vips.main {{ id = 51, addresses = ["{MAIN}/24", "{DIRECT}/24", "{MAIN6}/64"], together = all }}
             vips.pool {{ id = 52, addresses = ["{SPREAD}/24", "{SPREAD6}/64"], spread = connections }}

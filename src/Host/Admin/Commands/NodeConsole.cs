@@ -89,9 +89,10 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         }
     }
 
-    // The level is good because a cluster may rely on its firewall, and monitoring must not alert on a permanent choice.
-    private StatusLine[] GetNotices() =>
-        ClusterPort?.Notice is { } text ? [new StatusLine(StatusLevel.Good, "node", text, "", reloader.Current.Services.Node.Name)] : [];
+    // Monitoring must not alert on a permanent choice, so a notice is normally good.
+    private StatusLine[] GetNotices() => ClusterPort?.Notice is { } text
+        ? [new(ClusterPort.IsUnsafe ? StatusLevel.Warning : StatusLevel.Good, "node", text, "", reloader.Current.Services.Node.Name)]
+        : [];
 
     /// <exception cref="AskTimeoutException">No reply arrived in time.</exception>
     public async Task<StatusReport> GetStatusAsync()

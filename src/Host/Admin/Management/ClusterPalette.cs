@@ -99,7 +99,8 @@ internal static class ClusterPalette
 
     private static CommandResult Join(Cluster cluster, Address address, ClusterPort? port)
     {
-        port?.Open("an operator ran cluster join");
+        if (port?.TryOpen("an operator ran cluster join") == false)
+            return new CommandResult(false, "a cluster needs a key, and this node has none. Use haactors invite and haactors join");
         cluster.Join(address);
         return new CommandResult(true, $"{cluster.SelfAddress} joins {address}");
     }
