@@ -217,6 +217,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         };
         foreach (var error in repeated)
             reading.Fail(error.Path, error.Value, error.Rule, error.Source);
+        new EmptyGuards(reading).Validate(asWritten);
         root = DefaultInterface.Add(root, interfaces, RunningNode, IsOffline, own);
         var withSites = root;
         root = SiteEntries.Add(root, reading, out var sites);

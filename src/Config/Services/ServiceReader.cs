@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using System.Net;
 using HaActors.Config.Sites;
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
@@ -78,7 +80,7 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         return new Service(name, ReadBackendName(name), protocol, frontend.Build(), backend)
         {
             DualStackPorts = [.. listen.Where(item => ToBind(item) != item).SelectMany(PortsOf)],
-            Allowed = access.ReadNetworks(_section, "allow"),
+            Allowed = ReadAllowed(access),
             Denied = access.ReadNetworks(_section, "deny") ?? [],
         };
     }
@@ -109,12 +111,19 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         return lacking.Count == 0;
     }
 
+    /// <summary>Returns null if the service admits every client.</summary>
+    private ImmutableArray<IPNetwork>? ReadAllowed(AccessReader access)
+    {
+        var networks = access.ReadNetworks(_section, "allow");
+        return networks?.Where(network => network.PrefixLength == 0).Distinct().Count() == 2 ? null : networks;
+    }
+
     private bool SuitsKernel(ServiceProtocol protocol, AccessReader access)
     {
         List<ConfigValue?> values = [block.Find("timeout"), block.Find("key")];
         if (_section.GetBool("proxy-protocol"))
             values.Add(_section.Find("proxy-protocol"));
-        if (access.ReadNetworks(_section, "allow") is not null)
+        if (ReadAllowed(access) is not null)
             values.Add(_section.Find("allow"));
         if (access.ReadNetworks(_section, "deny") is { IsEmpty: false })
             values.Add(_section.Find("deny"));

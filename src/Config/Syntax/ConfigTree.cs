@@ -19,6 +19,9 @@ internal sealed record ConfigList(string Path, string Source, ImmutableArray<Con
 internal sealed record ConfigObject(string Path, string Source, ImmutableArray<KeyValuePair<string, ConfigValue>> Fields)
     : ConfigValue(Path, Source)
 {
+    /// <summary>The keys that were last set with an optional substitution. One whose variable is unset may be missing.</summary>
+    public ImmutableArray<string> OptionalKeys { get; init; } = [];
+
     public ConfigValue? Find(IEnumerable<string> path) =>
         path.Aggregate((ConfigValue?)this, (value, key) => (value as ConfigObject)?.Find(key));
 
@@ -120,8 +123,11 @@ internal static class ConfigTree
         private Dictionary<string, KeyOrigin>? _children;
         private List<string>? _appends;
         private string? _assignedAt;
+        private bool _isOptional;
 
         public string? Source { get; private set; }
+
+        public ImmutableArray<string> OptionalKeys => [.. (_children ?? []).Where(each => each.Value._isOptional).Select(each => each.Key)];
 
         /// <summary>Builds the tree and returns its root.</summary>
         public static KeyOrigin From(ConfigText text)
@@ -136,6 +142,7 @@ internal static class ConfigTree
                     origin.Source = statement.Source;
                 }
 
+                origin._isOptional = statement.ValueText.Contains("${?", StringComparison.Ordinal);
                 if (statement.Statement.Appends)
                 {
                     (origin._appends ??= []).Add(statement.Source);
@@ -170,7 +177,8 @@ internal static class ConfigTree
                     .. value.GetObject()
                         .Where(f => !IsNull(f.Value.Value))
                         .Select(f => KeyValuePair.Create(f.Key, Build(f.Value.Value, JoinPath(path, f.Key), origin?.FindChild(f.Key)))),
-                ]),
+                ])
+                { OptionalKeys = origin?.OptionalKeys ?? [] },
                 HoconType.Array when value.GetArray() is var items => new ConfigList(path, source,
                     [.. items.Select((item, i) => Build(item, $"{path}[{i}]", origin?.FindItem(items.Count - i)))]),
                 HoconType.Empty => new ConfigScalar(path, source, ""),

@@ -6,6 +6,8 @@ namespace HaActors.Host.Preflight;
 /// <summary>The upgrade steps of release 0.13 that are no errors.</summary>
 internal sealed class ChangesSince012(ConfigResult read) : ReleaseChanges("0.12", read)
 {
+    private const string ForwardingFile = "/proc/sys/net/ipv4/ip_forward";
+
     protected override Change[] ListChanges() =>
     [
         .. ListAccessChanges(),
@@ -20,7 +22,13 @@ internal sealed class ChangesSince012(ConfigResult read) : ReleaseChanges("0.12"
 
     private Change[] ListAccessChanges() =>
     [
+        new(
+            Frontends(frontend => frontend.Kernel is { IsDirect: false } && !IsRouter()),
+            "the node now forwards only its services' connections and those of their servers. If this machine forwards other traffic, "
+            + "set net.ipv4.ip_forward = 1 first"),
     ];
+
+    private static bool IsRouter() => File.Exists(ForwardingFile) && File.ReadAllText(ForwardingFile).Trim() != "0";
 
     private Change[] ListDatabaseChanges() =>
     [

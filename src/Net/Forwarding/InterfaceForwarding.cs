@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using HaActors.Net.Link;
 using HaActors.Net.Link.Nftables;
+using HaActors.Net.Native;
 
 namespace HaActors.Net.Forwarding;
 
@@ -17,7 +18,6 @@ internal sealed partial class InterfaceForwarding(Nft nft)
 
     private readonly HashSet<string> _changed = [];
     private HashSet<string> _known = [];
-    private bool _isShared;
 
     /// <summary>The items that the crash guard must revert.</summary>
     public IEnumerable<string> GuardItems => _changed.Count == 0 ? [] : [$"inet:{Table}", .. _changed.Select(name => $"forwarding:{name}")];
@@ -27,7 +27,7 @@ internal sealed partial class InterfaceForwarding(Nft nft)
         () => IsOnGlobally || (_known.All(IsOn) && (_changed.Count == 0 || nft.HasTable("inet", Table))),
         Enable);
 
-    private static bool IsOnGlobally => SystemSettings.Read("net/ipv4/ip_forward") != 0;
+    public static bool IsOnGlobally => SystemSettings.Read("net/ipv4/ip_forward") != 0;
 
     /// <summary>Enables forwarding on every interface, unless it is on for the whole machine.</summary>
     /// <returns>Null on success, otherwise the error.</returns>
@@ -36,16 +36,8 @@ internal sealed partial class InterfaceForwarding(Nft nft)
     /// <summary>Enables forwarding on interfaces that have appeared, and detects whether another program has enabled it globally.</summary>
     public void Refresh() => _ = Update(onlyNew: true);
 
-    /// <summary>Leaves forwarding on from now on, because traffic of other programs depends on it.</summary>
-    /// <returns>True if forwarding would have been turned off without this call.</returns>
-    public bool LeaveEnabled()
-    {
-        var wasOurs = _changed.Count > 0;
-        _isShared = true;
-        if (wasOurs)
-            ClearSavedInterfaces();
-        return wasOurs;
-    }
+    /// <summary>Lists the interfaces on which another program or the operator has enabled forwarding.</summary>
+    public IEnumerable<string> ListEnabledByOthers() => ListPresent().Where(IsOn).Except(_changed).Except(ListCopies());
 
     public void ForgetEarlierBoot() => BootMark.DeleteIfStale(nft, "inet", Table);
 
@@ -62,14 +54,14 @@ internal sealed partial class InterfaceForwarding(Nft nft)
     public void Restore()
     {
         Inherit();
-        (_known, _isShared) = ([], false);
+        _known = [];
         try
         {
-            foreach (var name in _changed.Count == 0 || IsOnGlobally ? [] : _changed)
+            foreach (var name in _changed.Count == 0 || IsOnGlobally ? [] : _changed.Union(ListCopies()))
                 SystemSettings.Revert(PathOf(name), written: 1, original: 0);
             ClearSavedInterfaces();
         }
-        catch (IOException)
+        catch (Exception e) when (e is IOException or LinuxException)
         {
             // No file descriptor is free. The table that lists the changed interfaces remains, so the next run can revert them.
         }
@@ -79,14 +71,13 @@ internal sealed partial class InterfaceForwarding(Nft nft)
     {
         try
         {
-            var present = Directory.EnumerateDirectories("/proc/sys/net/ipv4/conf").Select(folder => Path.GetFileName(folder))
-                .Except(["all", "default", "lo"]).ToHashSet();
+            var present = ListPresent().ToHashSet();
             string[] off = IsOnGlobally ? [] : [.. present.Where(name => !(onlyNew && _known.Contains(name)) && !IsOn(name))];
             _known = present;
             if (_changed.Count > 0 && IsOnGlobally)
                 ClearSavedInterfaces();
             _changed.IntersectWith(present);
-            _changed.UnionWith(_isShared ? [] : off);
+            _changed.UnionWith(off);
             if (_changed.Count > 0 && (off.Length > 0 || !onlyNew) && SaveChangedInterfaces() is { } error)
                 return error;
             foreach (var name in off)
@@ -98,6 +89,13 @@ internal sealed partial class InterfaceForwarding(Nft nft)
             return $"IPv4 forwarding cannot be enabled: {e.Message} Set net.ipv4.ip_forward = 1.";
         }
     }
+
+    /// <summary>The links of virtual MACs that have copied the setting from a changed interface.</summary>
+    private IEnumerable<string> ListCopies() =>
+        VirtualLinks.ListParents().Where(link => _changed.Contains(link.Parent)).Select(link => link.Name);
+
+    private static IEnumerable<string> ListPresent() => Directory.EnumerateDirectories("/proc/sys/net/ipv4/conf")
+        .Select(folder => Path.GetFileName(folder)).Except(["all", "default", "lo"]);
 
     private string? SaveChangedInterfaces()
     {

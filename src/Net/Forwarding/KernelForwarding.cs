@@ -43,6 +43,7 @@ public sealed partial class KernelForwarding : IDisposable
     private readonly PathCounters _paths = new();
     private readonly ForwardingMonitor _monitor;
     private readonly InterfaceForwarding _forwarding;
+    private readonly ForwardFilter _filter;
     private readonly SysctlSwitch _liberal;
     private readonly KernelStateMonitor _states;
     private readonly Thread _thread;
@@ -52,6 +53,7 @@ public sealed partial class KernelForwarding : IDisposable
     private string _loaded = "";            // the text of all active rules
     private bool _usesNat;                  // since the table was created; only NAT needs IP forwarding
     private bool _isStale;
+    private bool _hasLoggedDrop;
     private string? _lastWarning;
     private long _nextPoll;                     // a value of Environment.TickCount64
     private long _nextMaintenance;
@@ -70,6 +72,7 @@ public sealed partial class KernelForwarding : IDisposable
         _nft = new Nft(ownsTables, inherited?.Nftables ?? -1);
         _states = new KernelStateMonitor(driftEvents);
         _forwarding = new InterfaceForwarding(_nft);
+        _filter = new ForwardFilter(_forwarding, _state);
         _liberal = SysctlSwitch.ForLiberalConntrack(_nft);
         _direct = new DirectRouting(_nft);
         // Open nftables now, while a low descriptor number is available.
@@ -303,7 +306,9 @@ public sealed partial class KernelForwarding : IDisposable
         }
 
         var startsNat = !_usesNat && !_state.OpenFrontends.IsEmpty;
-        var error = startsNat ? _forwarding.Enable() : null;
+        var error = startsNat || _usesNat ? _filter.Build() : null;
+        if (startsNat)
+            error ??= _nft.Run($"add table inet {ForwardScript.Table}{_nft.Flags}\n{_filter.Script}") ?? _forwarding.Enable();
         UpdateCrashGuard();
         if ((error ?? Load(script, direct)) is { } problem)
         {
@@ -364,7 +369,7 @@ public sealed partial class KernelForwarding : IDisposable
 
     private string? Load(ForwardScript script, ImmutableArray<DirectScript> direct)
     {
-        var text = script + string.Concat(direct);
+        var text = script + _filter.Script + string.Concat(direct);
         var update = TableUpdate.Rewrite(_loaded, text);
         // An update fails if another program has removed the table.
         if (!_nft.TryRun(update, out var output) && (update == text || !_nft.TryRun(text, out output)))
@@ -396,6 +401,8 @@ public sealed partial class KernelForwarding : IDisposable
     private void RunMaintenance()
     {
         _nextMaintenance = Environment.TickCount64 + (long)KernelStateMonitor.Interval.TotalMilliseconds;
+        if (_usesNat)
+            RefreshFilter();
         _states.Check();
         if (_usesNat)
             _forwarding.Refresh();
@@ -432,22 +439,31 @@ public sealed partial class KernelForwarding : IDisposable
     private void ReadPathCounters()
     {
         _paths.Read(_nft);
-        if (_paths.HasOtherTraffic && _forwarding.LeaveEnabled())
-            LogForwardingStaysOn(_logger);
+        if (_paths.HasOtherTraffic && !_hasLoggedDrop)
+            LogOtherTraffic(_logger);
+        _hasLoggedDrop |= _paths.HasOtherTraffic;
+    }
+
+    private void RefreshFilter()
+    {
+        var active = _filter.Script;
+        // If this fails, the whole table is loaded again.
+        if (_filter.TryRefresh() && _filter.Script != active)
+            _isStale |= _nft.Run(_filter.Script) is not null;
     }
 
     private void RestoreKernelState()
     {
-        if (_script is not null)
-            ReadPathCounters();
         _monitor.Clear();
         _states.ReportFeature(KernelFeature.PathCounters, null);
+        // Forwarding must end before its filter does.
+        _forwarding.Restore();
+        _filter.Clear();
         DeleteTables();
         _direct.OnLoaded([], _state.Pools);
         _states.Remove(_forwarding.State.Description);
         _states.Remove(_liberal.State.Description);
         _states.Remove(TableState);
-        _forwarding.Restore();
         _liberal.Restore();
         (_script, _loaded, _usesNat) = (null, "", false);
         _guard?.SetCleanupItems([]);
@@ -468,9 +484,9 @@ public sealed partial class KernelForwarding : IDisposable
             LogFailure(_logger, _lastWarning = message);
     }
 
-    [LoggerMessage(LogLevel.Warning,
-        "IPv4 forwarding will stay on after this node stops, because other traffic uses it. Set net.ipv4.ip_forward = 1.")]
-    private static partial void LogForwardingStaysOn(ILogger logger);
+    [LoggerMessage(LogLevel.Information,
+        "Dropped forwarded packets that belong to no service. If this machine is a router, set net.ipv4.ip_forward = 1.")]
+    private static partial void LogOtherTraffic(ILogger logger);
 
     [LoggerMessage(LogLevel.Warning, "{Problem}")]
     private static partial void LogFailure(ILogger logger, string problem);

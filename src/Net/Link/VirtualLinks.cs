@@ -29,6 +29,10 @@ internal sealed class VirtualLinks(ArpSettings arp, KernelStateMonitor states)
     /// <summary>Names of the links in this namespace that any run of this program has created.</summary>
     public static IEnumerable<string> ListNames() => Macvlan.ListLinks().Where(IsOurs).Select(link => link.Name);
 
+    /// <summary>Like <see cref="ListNames"/>, with the parent of each link.</summary>
+    public static IEnumerable<(string Name, string Parent)> ListParents() =>
+        Macvlan.ListLinks().Where(IsOurs).Select(link => (link.Name, link.Alias.Split(' ').ElementAtOrDefault(1) ?? ""));
+
     /// <summary>Removes links left by a previous run, and restores the settings of their parents.</summary>
     /// <param name="inherited">The links that carry traffic since before an upgrade. <see cref="TryCreate"/> adopts them.</param>
     public void RemoveLeftovers(params IEnumerable<string> inherited)

@@ -53,6 +53,7 @@ public sealed class RpmTests
         var release = Version.Parse(Path.GetFileName(rpm).Split('-')[1]);
         Assert.Contains("write your sites", InstallAs($"{release}+1", rpm, machine));
         machine.Write("/etc/haactors/node.conf", Configuration);
+        machine.Run("haactors cluster-key");
         Assert.Contains("ha.vips.main: libpcap is not installed", machine.Run("! haactors check"));
         machine.Run("apt-get install --no-install-recommends libpcap0.8 firewalld netbase");
         machine.Run("haactors check && systemctl enable --now haactors firewalld");

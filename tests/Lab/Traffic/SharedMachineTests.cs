@@ -90,22 +90,36 @@ public sealed class SharedMachineTests
         Assert.Contains("behind port eth0", Inspect(), StringComparison.Ordinal);
     }
 
-    [SkippableTheory]
-    [InlineData(Own, "0")]
-    [InlineData("10.78.0.2", "1")]
-    public void Ip_forwarding_stays_enabled_after_shutdown_only_if_other_traffic_has_used_it(string target, string expected)
+    [SkippableFact]
+    public void Other_traffic_is_forwarded_only_while_ip_forward_is_1()
     {
-        using var site = new Site(target);
-        Run("a", $"ip link add box up type veth peer name box netns {LabNetwork.NamespaceOf("s")}; ip addr add 10.78.0.1/24 dev box");
-        Run("s", "ip addr add 10.78.0.2/24 dev box; ip link set box up");
-        Run("s", "sysctl -qw net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.box.rp_filter=0");
+        using var site = new Site("10.78.0.2");
+        AddPrivateNetwork();
         Run("c", $"ip route add 10.78.0.0/24 via {Own}");
         site.Open(Own);
+        site.Await("datagrams are dropped", () => !CountDropped().Contains("packets 0 ", StringComparison.Ordinal));
+        Assert.False(site.HasArrived());
+
+        Run("a", "sysctl -qw net.ipv4.ip_forward=1");
+
         site.Await("datagrams arrive", site.HasArrived);
+    }
 
-        site.Stop();
+    [SkippableTheory]
+    [InlineData("", true)]
+    [InlineData("ip route add 10.77.0.21 dev box", false)]
+    public void Server_uses_the_node_as_its_gateway_but_its_address_does_not_pass_on_another_interface(string route, bool passes)
+    {
+        using var site = new Site("10.78.0.2");
+        AddPrivateNetwork();
+        Run("a", $"sysctl -qw net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.eth0.rp_filter=0\n{route}");
+        Run("s", "ip addr flush dev eth0; ip route add default dev box");
+        Run("c", $"ip addr add {Server}/32 dev eth0; ip route add 10.78.0.0/24 via {Own} src {Server}");
+        site.Open(Own);
 
-        Assert.Equal(expected, Run("a", "sysctl -n net.ipv4.conf.eth0.forwarding").Trim());
+        site.Await("datagrams are handled", () => site.HasArrived() || !CountDropped().Contains("packets 0 ", StringComparison.Ordinal));
+
+        Assert.Equal(passes, site.HasArrived());
     }
 
     [SkippableFact]
@@ -122,6 +136,15 @@ public sealed class SharedMachineTests
 
         Assert.Equal("10.77.0.3", site.Sender());
     }
+
+    private static void AddPrivateNetwork()
+    {
+        Run("a", $"ip link add box up type veth peer name box netns {LabNetwork.NamespaceOf("s")}; ip addr add 10.78.0.1/24 dev box");
+        Run("s", "ip addr add 10.78.0.2/24 dev box; ip link set box up");
+        Run("s", "sysctl -qw net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.box.rp_filter=0");
+    }
+
+    private static string CountDropped() => Run("a", "nft list counter inet haactors_forward other_traffic");
 
     private static string? Inspect()
     {

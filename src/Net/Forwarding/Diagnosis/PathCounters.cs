@@ -34,16 +34,14 @@ internal sealed class PathCounters
     /// <summary>The totals of each frontend. They survive replacements of the table.</summary>
     public ImmutableDictionary<string, PathTotals> Totals { get; private set; } = ImmutableDictionary<string, PathTotals>.Empty;
 
-    /// <summary>
-    /// True if the last counter reading shows IPv4 connections that are forwarded between two interfaces and do not belong to any frontend.
-    /// </summary>
+    /// <summary>True if the last reading shows connections that <see cref="ForwardFilter"/> has dropped.</summary>
     public bool HasOtherTraffic { get; private set; }
 
     /// <summary>The rules for the table of <see cref="ForwardScript"/>. They only count, so they get their own transaction.</summary>
     /// <param name="frontends">The open frontends, and closed ones that may still have connections.</param>
     public static string BuildScript(ImmutableArray<FrontendSettings> frontends)
     {
-        var text = new StringBuilder($"add counter {Table} other_traffic\n");
+        var text = new StringBuilder();
         var matches = frontends.Index()
             .SelectMany(entry => ForwardMatch.ForFrontend(entry.Item).Select(match => (entry.Index, Match: match)))
             .OrderBy(entry => entry.Match.Address is null).ToArray();
@@ -69,14 +67,6 @@ internal sealed class PathCounters
             Hook(hook, 2_000_000_000, "passed");
         }
 
-        // Ignore packets that leave through their input interface, such as those for a VIP that has just moved. A set compares the two
-        // interfaces, because Linux before 5.19 allows no route lookup at this hook.
-        text.Append($$"""
-            add set {{Table}} same_interface { type ifname . ifname; flags dynamic,timeout; timeout 1m; size 65535; }
-            add rule {{Table}} passed_forward ct state new meta nfproto ipv4 update @same_interface { iifname . iifname }
-            add rule {{Table}} passed_forward ct state new meta nfproto ipv4 iifname . oifname != @same_interface counter name other_traffic
-
-            """);
         return text.ToString();
 
         void Hook(string hook, int priority, string stage) => text.Append(CultureInfo.InvariantCulture, $$"""
@@ -96,7 +86,7 @@ internal sealed class PathCounters
     {
         if (nft.ReadCounters("inet", ForwardScript.Table) is not { } packets)
             return;
-        HasOtherTraffic = Of("other_traffic") > 0;
+        HasOtherTraffic = Of(ForwardFilter.Counter) > 0;
         Totals = _frontends.Index().ToImmutableDictionary(
             entry => entry.Item,
             entry => _beforeLoad.GetValueOrDefault(entry.Item) + new PathTotals(

@@ -86,6 +86,18 @@ internal sealed partial class Topology : IDisposable
     /// <summary>True if the address belongs to another machine that is reached without a gateway.</summary>
     public bool IsNeighbour(IPAddress address) => RouteTo(address) is var (device, hop) && device.Name != "lo" && hop.Equals(address);
 
+    /// <summary>The interfaces on which a host's packets arrive: the one that leads to it, with its macvlan links.</summary>
+    public IEnumerable<string> ListInterfacesTo(IPAddress address)
+    {
+        return RouteTo(address) is var (device, _)
+            ? Devices.Values.Where(each => LowerOf(each) == LowerOf(device)).Select(each => each.Name)
+            : [];
+
+        static int LowerOf(Device link) => link.Kind == Macvlan.Kind ? link.Parent : link.Index;
+    }
+
+    public IEnumerable<string> ListBridges() => Devices.Values.Where(device => device.Kind == "bridge").Select(device => device.Name);
+
     public void Dispose() => _socket.Dispose();
 
     private HashSet<string> FindInputInterfaces(IPAddress bind)

@@ -95,7 +95,7 @@ public sealed class ReloaderTests : IDisposable
     [InlineData("ha.backends.app.servers.s1.weight = much", "ha.backends.app.servers.s1.weight", "much")]
     [InlineData("ha.backends.app.servers.s1.wait = 1", "ha.backends.app.servers.s1.wait", "unknown")]
     [InlineData("ha.node.name = h2", "ha.node.name: changing it requires a restart", "")]
-    [InlineData("ha.cluster.name = other, ha.backends.app.servers.s1.weight = 7", "ha.cluster.name: changing it requires a restart", "")]
+    [InlineData("ha.cluster { name = other, insecure = on }, ha.log.level = error", "ha.cluster.name: changing it requires a restart", "")]
     [InlineData("ha {", "invalid HOCON", "")]
     public async Task Reload_of_an_invalid_file_changes_nothing_and_reports_the_reason(string more, string path, string value)
     {
