@@ -122,7 +122,7 @@ internal static class ConfigSchema
 
     /// <summary>True if the key holds a request's path and query.</summary>
     public static bool IsUri(string[] path) => path is [.., "uri"] or ["ha", "sites" or "site-defaults", .., "health" or "forward-auth"]
-        or ["ha", "services", _, "health"];
+        or ["ha", "sites" or "site-defaults", .., "monitor"] or ["ha", "services", _, "health"];
 
     private static KeyPattern[] Parse(string[] patterns) => [.. patterns.Select(pattern => new KeyPattern(pattern))];
 }

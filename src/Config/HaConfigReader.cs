@@ -304,7 +304,10 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         {
             Services = services with
             {
-                Fingerprint = SharedConfig.FingerprintOf(written, services, localKeys.ForPathsIn(asWritten)),
+                Fingerprint = SharedConfig.FingerprintOf(written, services, localKeys.ForPathsIn(asWritten)) with
+                {
+                    Access = SharedConfig.DigestAccess(settings.Admin.Http, localKeys),
+                },
                 PageCertificate = settings.Admin.Http?.Certificate,
                 RevocationFiles = [.. reading.RevocationFiles.Values],
                 Vips = SyncGroups.MergeSettings(services.Vips),

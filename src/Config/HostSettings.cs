@@ -124,6 +124,9 @@ public enum PbmLevel
     /// <summary>Can read the status.</summary>
     User,
 
+    /// <summary>Can also change the state and weight of servers, drains, bans and the cache.</summary>
+    Deploy,
+
     /// <summary>Can read everything, including client addresses and the configuration.</summary>
     Operator,
 

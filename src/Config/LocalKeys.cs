@@ -24,8 +24,10 @@ internal sealed partial class LocalKeys
     public static LocalKeys Of(ConfigObject own) =>
         Read(new Section(new ConfigReadContext(), own, ReferenceConf.Tree).GetSection("ha").GetSection("node"));
 
-    public bool Contains(string[] path) =>
-        Array.Exists(ConfigSchema.LocalKeys, key => key.Covers(path)) || Array.Exists(_listed, key => key.CoversSpelledOut(path));
+    public bool Contains(string[] path) => Array.Exists(ConfigSchema.LocalKeys, key => key.Covers(path)) || IsListed(path);
+
+    /// <summary>True if the operator has declared that the key differs between nodes.</summary>
+    public bool IsListed(params string[] path) => Array.Exists(_listed, key => key.CoversSpelledOut(path));
 
     /// <summary>
     /// Returns a predicate for the dotted paths of the values in a configuration. The configuration shows where a site's name ends.

@@ -91,7 +91,7 @@ internal static partial class Secrets
         RegexOptions.IgnoreCase | RegexOptions.Singleline)]
     private static partial Regex SecretAssignmentPattern();
 
-    [GeneratedRegex(@"(?<=[?&][^=&]*=)[^&]+")]
+    [GeneratedRegex(@"(?<=[?&][^=&]*=)[^&]+|(?<=\?(?:.*&)?)[^=&]+(?=&|\z)")]
     private static partial Regex QueryValuePattern();
 
     [GeneratedRegex(@"(?<=://[^/\s:@]*:)[^/\s@]+(?=@)")]

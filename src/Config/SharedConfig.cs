@@ -42,6 +42,22 @@ internal static class SharedConfig
         return new ConfigFingerprint($"{DigestOf(digests.Select(key => $"{key.Digest:x}")):x16}", digests);
     }
 
+    /// <summary>Returns <see cref="ConfigFingerprint.Access"/>.</summary>
+    public static string DigestAccess(StatusPageSettings? pages, LocalKeys local)
+    {
+        var tokens = from token in pages?.Tokens ?? []
+                     where !IsDeclared("tokens", token.Name)
+                     select $"{token.Name} {token.Level} {(IsDeclared("tokens", token.Name, "secret") ? "" : token.Secret)}";
+        (string Key, IEnumerable<string> Values)[] lists =
+            [("tokens", tokens), ("auth", pages?.Logins ?? []), ("viewers", pages?.Viewers ?? [])];
+        var digests = from list in lists
+                      where !IsDeclared(list.Key)
+                      select $"{list.Key}={DigestOf(list.Values.Order(StringComparer.Ordinal)) & SecretDigestMask:x}";
+        return string.Join(' ', digests);
+
+        bool IsDeclared(params string[] path) => local.IsListed(["ha", "admin", "http", .. path]);
+    }
+
     private static string KeyOf(WrittenValue value) =>
         value.Path.Split('[')[0] is var key && key.Length > MaxPathLength ? key[..MaxPathLength] : key;
 

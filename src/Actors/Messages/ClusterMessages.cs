@@ -142,6 +142,9 @@ public static class ClusterMessages
         /// <summary><see cref="Net.Model.ConfigFingerprint.Hash"/> of its configuration.</summary>
         public string? ConfigHash { get; init; }
 
+        /// <summary><see cref="Net.Model.ConfigFingerprint.Access"/>. Null from release 0.12.</summary>
+        public string? AccessDigests { get; init; }
+
         /// <summary>A hash that identifies the node's <see cref="Catalog"/>.</summary>
         public string? CatalogHash { get; init; }
 

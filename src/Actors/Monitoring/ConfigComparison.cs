@@ -79,8 +79,26 @@ internal sealed class ConfigComparison
         return download.IsComplete ? null : new StatusMessages.GetConfigKeys(page.Hash, download.Keys.Count);
     }
 
-    /// <summary>One row for each configuration that differs from this node's.</summary>
+    /// <summary>One row for each configuration that differs from this node's, and one for differing tokens and logins.</summary>
     public IEnumerable<StatusMessages.ProblemRow> FindProblems(ClusterObservation observation) =>
+        FindConfigDifferences(observation).Concat(FindAccessDifferences(observation));
+
+    private static IEnumerable<StatusMessages.ProblemRow> FindAccessDifferences(ClusterObservation observation)
+    {
+        var digests = from report in observation.CurrentReports.OrderBy(each => each.Node, StringComparer.Ordinal)
+                      from item in report.AccessDigests?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? []
+                      group (report.Node, Item: item) by item.Split('=')[0];
+        var differing = digests.Where(key => key.DistinctBy(each => each.Item).Count() > 1).ToList();
+        if (differing.Count == 0)
+            yield break;
+        var keys = NameList.Format(differing.Select(key => $"ha.admin.http.{key.Key}"));
+        var nodes = differing.SelectMany(key => key.DistinctBy(each => each.Item), (_, each) => each.Node).Distinct().ToImmutableArray();
+        var text = $"the tokens or logins of {NameList.Format(nodes)} differ in {keys}, so a removed one may still work. "
+            + "Make them equal with haactors edit --local, or list the key in ha.node.local-keys.";
+        yield return new(ProblemKind.AccessDiffers, ProblemSeverity.Warning, text, "") { Nodes = nodes };
+    }
+
+    private IEnumerable<StatusMessages.ProblemRow> FindConfigDifferences(ClusterObservation observation) =>
         from same in GroupDifferingNodes(observation)
         let own = observation.Settings.Fingerprint!
         let ours = observation.CurrentReports.Where(report => report.ConfigHash == own.Hash)

@@ -79,6 +79,7 @@ public sealed record LocalStatus(
             },
             Routes = Routes.Current is { IsEmpty: false } routes ? routes : null,
             ConfigHash = settings.Fingerprint?.Hash,
+            AccessDigests = settings.Fingerprint?.Access,
             CatalogHash = catalog?.Hash,
             Catalog = catalog is { } own && CatalogsMayDiffer(report.Node, own.Hash, snapshot) ? own.Catalog : null,
         };

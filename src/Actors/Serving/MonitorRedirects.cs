@@ -32,7 +32,7 @@ internal sealed class MonitorRedirects(ServiceMap map, SiteSettings site)
         var isOwnHost = next.Authority == current.Authority;
         var namesServer = !isOwnHost && next.Port == server.Port && location.Contains($":{server.Port}", StringComparison.Ordinal)
             && next.Host.Trim('[', ']').Equals(server.Host, StringComparison.OrdinalIgnoreCase);
-        var sent = from.Route.Target.Split('?')[0];
+        var sent = from.Route.Target.Path;
         var addsSlash = isOwnHost && !sent.EndsWith('/') && next.AbsolutePath == $"{sent}/";
         var prefix = map.FindBackend(from.Route.Backend)?.Http.Route?.StrippedPrefix;
         return namesServer || addsSlash ? Parse(current.Authority, prefix + next.PathAndQuery) : next;
@@ -45,7 +45,7 @@ internal sealed class MonitorRedirects(ServiceMap map, SiteSettings site)
         var alias = site.Hosts.FirstOrDefault(host => host == url.Authority || host == $"{url.Host}:{url.Port}");
         if (!Monitor.FollowsRedirects || (!isOwnHost && alias is null) || FindRoute(url.AbsolutePath) is not { } route)
             return null;
-        return new(route with { Url = url.PathAndQuery, Target = route.Target + url.Query }, isOwnHost ? null : alias);
+        return new(route with { Url = new(url.PathAndQuery), Target = new(route.Target.Path + url.Query) }, isOwnHost ? null : alias);
     }
 
     private static IEnumerable<object?> ListLogins(BackendSettings backend) =>
@@ -62,7 +62,7 @@ internal sealed class MonitorRedirects(ServiceMap map, SiteSettings site)
     {
         // A folder or a Unix socket has no address that a redirect could name.
         var host = hop.Alias ?? PageChecks.HostOf(site) ?? (server.Port > 0 ? server.Address : "localhost");
-        return Parse(host, hop.Route.Url);
+        return Parse(host, hop.Route.Url.PathAndQuery);
     }
 
     private Uri? Parse(string host, string target) =>
@@ -75,7 +75,7 @@ internal sealed class MonitorRedirects(ServiceMap map, SiteSettings site)
         if (_routes.Count >= MaxKnownPaths)
             _routes.Clear();
         var routing = new MonitorRouting([.. site.Paths.Select(each => (each, map.FindBackend(each.Backend)!.Http.Route!))]);
-        var route = IsAmbiguous(path) ? null : routing.Route(Monitor with { Url = path, Statuses = [new(100, 499)] });
+        var route = IsAmbiguous(path) ? null : routing.Route(Monitor with { Url = new(path), Statuses = [new(100, 499)] });
         return _routes[path] = route is not null && IsLikeOwn(map.FindBackend(route.Backend)!) ? route : null;
     }
 

@@ -34,7 +34,7 @@ internal sealed class MonitorSurvey(ClusterSnapshot snapshot, IEnumerable<string
             ? $"failed: {first.Detail}"
             : own?.Find(site.Name)?.DescribeResult() ?? "waiting";
         var interval = Math.Max((long)monitor.Interval.TotalSeconds, own?.GetEffectiveInterval(site.Name) ?? 0);
-        return new MonitorView(monitor.Url, monitor.Backend, result, interval, [.. failures])
+        return new MonitorView($"{monitor.Url}", monitor.Backend, result, interval, [.. failures])
         {
             PassedAt = own?.GetPassedAt(site.Name) ?? 0,
             Reading = own?.Find(site.Name)?.Read() ?? new(MonitorProgress.Waiting),

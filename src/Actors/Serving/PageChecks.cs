@@ -27,7 +27,8 @@ internal static class PageChecks
         RouteHeader[] alias = hop.Alias is null ? [] : [new("Host", hop.Alias), new("X-Forwarded-Host", hop.Alias)];
         var check = Create(map, map.FindBackend(monitor.Backend)!, server, health: null, [.. alias, .. monitor.Headers]);
         var page = (PageProbeSettings)check.Probe with { MonitorUrl = monitor.Url, MaxHeadBytes = monitor.MaxHeadBytes };
-        var request = page.Request with { Uri = monitor.Target, Statuses = monitor.Statuses, ExpectedText = monitor.ExpectedText };
+        var uri = monitor.Target.PathAndQuery;
+        var request = page.Request with { Uri = uri, Statuses = monitor.Statuses, ExpectedText = monitor.ExpectedText };
         return check with { Probe = page with { Request = request }, ConnectTimeout = monitor.Timeout };
     }
 

@@ -1,3 +1,5 @@
+using HaActors.Net.Model;
+
 namespace HaActors.Actors.Serving;
 
 /// <summary>
@@ -8,12 +10,12 @@ namespace HaActors.Actors.Serving;
 internal sealed class RedirectLoopWatch(bool isResumed)
 {
     private bool _hasReachedPage = isResumed;
-    private string? _url;
+    private RequestUrl? _url;
 
     public bool IsFound { get; private set; } = isResumed;
 
     /// <param name="url">That of the monitor.</param>
-    public void Update(string url, List<MonitorSeries> series)
+    public void Update(RequestUrl url, List<MonitorSeries> series)
     {
         if ((_url ?? url) != url)
             _hasReachedPage = IsFound = false;

@@ -18,6 +18,7 @@ internal static partial class ApiTokenReader
     private static readonly Dictionary<string, PbmLevel> Levels = new()
     {
         ["user"] = PbmLevel.User,
+        ["deploy"] = PbmLevel.Deploy,
         ["operator"] = PbmLevel.Operator,
         ["admin"] = PbmLevel.Admin,
     };

@@ -19,7 +19,7 @@ internal static partial class MonitorReader
     public static MonitorSettings? Read(Section site, ImmutableArray<SiteRoute> routes)
     {
         var monitor = new MonitorSettings(
-            site.GetMatchingText("monitor", UrlPattern(), UrlRule),
+            new(site.GetMatchingText("monitor", UrlPattern(), UrlRule)),
             ReadSeconds(site, "monitor-interval", TimeSpan.FromHours(1)),
             ReadSeconds(site, "monitor-timeout", TimeSpan.FromMinutes(1)),
             HttpCheckReader.ReadStatuses(site, "monitor-expect-status"),
@@ -27,13 +27,13 @@ internal static partial class MonitorReader
         {
             FollowsRedirects = ReferenceConf.IsDefault(site.Find("monitor-expect-status")),
         };
-        if (!UrlPattern().IsMatch(monitor.Url))
+        if (!UrlPattern().IsMatch(monitor.Url.PathAndQuery))
             return null;
         var routing = new MonitorRouting([.. routes.Select(route => (route.Path, route.Settings))]);
-        if (monitor.Url.Length > 0 && routing.Route(monitor) is { } routed)
+        if (monitor.Url.Path.Length > 0 && routing.Route(monitor) is { } routed)
             return routed;
 
-        var (unused, rule) = monitor.Url.Length == 0
+        var (unused, rule) = monitor.Url.Path.Length == 0
             ? (Keys[1..], "needs monitor = \"/PATH\"")
             : (Keys, $"needs a URL that to, php or root serves, but the proxy itself responds to {monitor.Url}");
         foreach (var value in unused.Select(site.FindOwn).OfType<ConfigValue>())

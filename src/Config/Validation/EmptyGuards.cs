@@ -1,3 +1,4 @@
+using System.Net;
 using HaActors.Config.Syntax;
 
 namespace HaActors.Config.Validation;
@@ -18,7 +19,7 @@ internal sealed class EmptyGuards(ConfigReadContext reading)
             ValidateEntries(root, ConfigSchema.Sites, [], key);
         ValidateEntries(root, ConfigSchema.Services, [], Allow);
         ValidateEntries(root, ConfigSchema.Frontends, ["tls"], "client-ca");
-        if (root.Find(["ha", "admin", "http"]) is ConfigObject pages && IsSet(pages.Find("bind")))
+        if (root.Find(["ha", "admin", "http"]) is ConfigObject pages && IsExposed(pages.Find("bind")))
         {
             Validate(pages, "auth", isGuarded: IsSet(pages.Find("viewers")));
             Validate(pages, "viewers", isGuarded: IsSet(pages.Find("auth")));
@@ -60,6 +61,9 @@ internal sealed class EmptyGuards(ConfigReadContext reading)
 
     private static IEnumerable<ConfigObject> BlocksOf(ConfigValue? entries) =>
         (entries as ConfigObject)?.Fields.Select(entry => entry.Value).OfType<ConfigObject>() ?? [];
+
+    private static bool IsExposed(ConfigValue? bind) => bind is ConfigScalar { Text: { Length: > 0 } text }
+        && !(IPEndPoint.TryParse(text, out var endpoint) && IPAddress.IsLoopback(endpoint.Address));
 
     private static bool IsSet(ConfigValue? value) => value is not (null or ConfigList { Items.IsEmpty: true } or ConfigScalar { Text: "" });
 }

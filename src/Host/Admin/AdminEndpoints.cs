@@ -29,6 +29,8 @@ internal sealed class AdminEndpoints(Reloader reloader, IntentHolder intent, Eve
     /// <summary>Has the renewals of the page's certificate.</summary>
     public LiveCertificates? Certificates { private get; init; }
 
+    public WorkerDetector? Workers { private get; init; }
+
     /// <summary>
     /// Opens, changes and closes listeners to match the settings. If it fails, the caller must call it again with the previous settings to
     /// restore them.
@@ -41,7 +43,7 @@ internal sealed class AdminEndpoints(Reloader reloader, IntentHolder intent, Eve
             try
             {
                 ConfigureSocket(settings.HaproxySocket);
-                _pbm ??= new PbmServer(settings.Pbm, Palettes.All, logs.CreateLogger("pbm"));
+                _pbm ??= new PbmServer(settings.Pbm, Palettes.All, logs.CreateLogger("pbm"), Workers);
                 _pbm.Reconfigure(settings.Pbm);
                 ConfigurePages(settings.Http);
                 return null;

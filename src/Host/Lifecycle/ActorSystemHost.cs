@@ -90,6 +90,7 @@ internal sealed class ActorSystemHost
             {
                 Rollouts = rollouts.Coordinator,
                 Joins = rollouts.Joins,
+                Revoker = rollouts.Revoker,
                 Alerts = services.Alerts,
             },
         };

@@ -15,6 +15,9 @@ internal sealed record NodeEnvironment(
     /// <summary>How long a management command waits for the actors.</summary>
     public TimeSpan CommandTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>Returns the process IDs of the workers. Null if the proxy runs in this process.</summary>
+    public Func<IEnumerable<int>>? ListWorkers { get; init; }
+
     public Func<Interfaces> ReadInterfaces { get; init; } = Interfaces.ReadLocal;
 
     public Func<HostPort, Task<(bool Listens, bool Refuses)>> ProbePortAsync { get; init; } = ClusterDiscovery.ProbePortAsync;

@@ -162,6 +162,7 @@ internal static partial class NodeProcess
                 new NodeEnvironment(TimeProvider.System, stateFolder, signals, SystemdNotifier.FromEnvironment(logger), progress, jobs)
                 {
                     AddFlush = state.AddFlush,
+                    ListWorkers = () => proxy.WorkerIds,
                 };
             Task.WaitAny(firstLookups, signals.StopRequested);
             var runner = new NodeRunner(reloader, services, environment, new UpgradeSteps(parts, arrival, logger));

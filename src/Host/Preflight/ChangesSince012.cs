@@ -1,3 +1,4 @@
+using System.Net;
 using HaActors.Config;
 using HaActors.Net.Steering;
 
@@ -22,6 +23,17 @@ internal sealed class ChangesSince012(ConfigResult read) : ReleaseChanges("0.12"
 
     private Change[] ListAccessChanges() =>
     [
+        new(
+            Settings.Admin.Pbm is { Endpoint.Address: { } host, Remote: PbmLevel.User } && !IPAddress.IsLoopback(host)
+                ? ["ha.admin.pbm.host"]
+                : [],
+            "clients on other machines now only read. Use the REST API for changes, or set ha.admin.pbm.remote = admin"),
+        new(
+            Sites(site => site.Monitor is { } monitor && monitor.Url.Query.Length > 0),
+            "the query of the monitor was shown in alerts, logs and pages. If it has a token, replace that"),
+        new(
+            from token in Settings.Admin.Http?.Tokens ?? [] where token.Level == PbmLevel.Admin select $"token {token.Name}",
+            "the level admin can read all secrets. After the upgrade, give a token for deployments level = deploy"),
         new(
             Frontends(frontend => frontend.Kernel is { IsDirect: false } && !IsRouter()),
             "the node now forwards only its services' connections and those of their servers. If this machine forwards other traffic, "

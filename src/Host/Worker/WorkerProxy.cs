@@ -93,6 +93,9 @@ public sealed class WorkerProxy : IDataPlane, IListAccess
     /// <summary>The process ID of the current worker; null while there is none.</summary>
     public int? WorkerId => _control.Run(() => Current?.Id);
 
+    /// <inheritdoc cref="WorkerSet.Ids"/>
+    public IReadOnlyList<int> WorkerIds => _proxy.Workers.Ids;
+
     /// <summary>The process ID of the standby broker; null while there is none.</summary>
     public int? StandbyId => _proxy.Standby.Id;
 

@@ -28,6 +28,9 @@ internal sealed partial class WorkerSet(ControlThread control, Action<string> on
     /// <summary>Null from the end of a worker until its replacement is ready.</summary>
     public WorkerProcess? Current { get; private set; }
 
+    /// <summary>The process IDs of all workers, and of some that have ended. Any thread may read them.</summary>
+    public IReadOnlyList<int> Ids { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); } = [];
+
     public IReadOnlyList<WorkerProcess> Old => _old;
 
     public IEnumerable<WorkerProcess> All => Current is null ? _old : _old.Prepend(Current);
@@ -61,6 +64,7 @@ internal sealed partial class WorkerSet(ControlThread control, Action<string> on
         _generations = Math.Max(_generations, held.Generation + 1);
         var worker = WorkerProcess.Adopt(held, logger);
         _old.Add(worker);
+        Ids = [.. Ids, worker.Id];
         Watch(worker);
     }
 
@@ -75,6 +79,7 @@ internal sealed partial class WorkerSet(ControlThread control, Action<string> on
         try
         {
             var worker = WorkerProcess.Launch(options, _generations++, isTransparent, logger);
+            Ids = [.. All.Select(each => each.Id), worker.Id];
             Prepare(worker, initialize);
             return worker;
         }

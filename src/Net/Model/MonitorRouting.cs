@@ -10,7 +10,7 @@ public sealed class MonitorRouting(IReadOnlyList<(SitePath Path, RouteSettings S
     /// <summary>Sets the backend, the target and the headers. Returns null if the proxy itself responds to the URL.</summary>
     public MonitorSettings? Route(MonitorSettings monitor)
     {
-        var written = monitor.Url.Split('?')[0];
+        var written = monitor.Url.Path;
         var path = Encode(Uri.UnescapeDataString(written));
         var entries = routes.Where(route => route.Path.Role != PathRole.Merged && Matches(route.Path, path)).ToList();
         var target = entries.First(route => route.Path.Pattern is null || route.Path.Role == PathRole.Target);
@@ -23,7 +23,7 @@ public sealed class MonitorRouting(IReadOnlyList<(SitePath Path, RouteSettings S
         return monitor with
         {
             Backend = selected.Path.Backend,
-            Target = $"/{string.Join('/', kept)}{monitor.Url[written.Length..]}",
+            Target = new($"/{string.Join('/', kept)}{monitor.Url.Query}"),
             Headers = [.. applied[0].Settings.RequestHeaders, .. applied.Skip(1).SelectMany(route => route.Settings.Own!.RequestHeaders)],
         };
     }

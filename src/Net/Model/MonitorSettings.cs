@@ -9,7 +9,7 @@ namespace HaActors.Net.Model;
 /// <param name="Timeout">1 s to 1 min, in whole seconds.</param>
 /// <param name="ExpectedText">Empty accepts any body.</param>
 public sealed record MonitorSettings(
-    string Url, TimeSpan Interval, TimeSpan Timeout, ImmutableArray<StatusRange> Statuses, string ExpectedText)
+    RequestUrl Url, TimeSpan Interval, TimeSpan Timeout, ImmutableArray<StatusRange> Statuses, string ExpectedText)
 {
     /// <summary>False if <c>monitor-expect-status</c> is written.</summary>
     public bool FollowsRedirects { get; init; }
@@ -21,7 +21,7 @@ public sealed record MonitorSettings(
     public string Backend { get; init; } = "";
 
     /// <summary>The URL as that backend's servers or folder get it, after <c>strip-prefix</c>.</summary>
-    public string Target { get; init; } = Url;
+    public RequestUrl Target { get; init; } = Url;
 
     /// <summary>The <c>request-headers</c> of the entries that match the URL. A later one wins.</summary>
     public ImmutableArray<RouteHeader> Headers { get; init; } = [];

@@ -132,6 +132,9 @@ public enum ProblemKind
     Undecided,
     BackendOutdated,
     ConfigDiffers,
+
+    /// <summary>The nodes have different tokens or logins in <c>ha.admin.http</c>.</summary>
+    AccessDiffers,
     IgnoredEdit,
 
     /// <summary>A script has changed a list or map through the socket. The status shows it as wanted.</summary>

@@ -151,6 +151,7 @@ public static class ProblemKinds
         new(ProblemKind.Undecided, "check") { Timing = AlertTiming.Slow },
         new(ProblemKind.BackendOutdated, "check"),
         new(ProblemKind.ConfigDiffers) { Timing = AlertTiming.Slow },
+        new(ProblemKind.AccessDiffers) { Timing = AlertTiming.Slow },
         new(ProblemKind.IgnoredEdit) { Timing = AlertTiming.Slow },
         new(ProblemKind.ChangedList) { Timing = AlertTiming.Never },
         new(ProblemKind.OrphanedCommand),

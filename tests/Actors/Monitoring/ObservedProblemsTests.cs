@@ -212,6 +212,21 @@ public sealed class ObservedProblemsTests
     }
 
     [Theory]
+    [InlineData("tokens=2 auth=1", true)]
+    [InlineData("tokens=1 auth=1", false)]
+    [InlineData("auth=1", false)]
+    [InlineData(null, false)]
+    public void Differing_tokens_are_reported_unless_a_node_declares_that_or_sends_no_digests(string? other, bool isReported)
+    {
+        var snapshot = Healthy.Reporting("h1", report => report with { AccessDigests = "tokens=1 auth=1" })
+            .Reporting("h3", report => report with { AccessDigests = other });
+
+        var texts = new ConfigComparison().FindProblems(Observe(snapshot)).Select(row => row.Text);
+
+        Assert.Equal(isReported, texts.Any(text => text.Contains("differ in ha.admin.http.tokens,", StringComparison.Ordinal)));
+    }
+
+    [Theory]
     [InlineData("disk", "If it lasts, give all nodes the same files and reload.")]
     [InlineData("revision-fork", "run haactors config resolve.")]
     [InlineData("revision-outdated", "see haactors config history.")]

@@ -58,7 +58,10 @@ public sealed class FailingVisitorsTests
         var map = ServiceMap.Of(SampleSites.Settings);
         var backend = SampleSites.Settings.Backends[0];
         var redirects = new MonitorRedirects(map, SampleSites.Settings.Sites[0]);
-        var settings = new MonitorSettings("/slow", TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10), [], "") { Backend = backend.Name };
+        var settings = new MonitorSettings(new("/slow"), TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10), [], "")
+        {
+            Backend = backend.Name,
+        };
         var all = Enumerable.Range(0, Sites)
             .Select(site => new MonitorSeries(site == 0 ? settings with { Target = "/fast" } : settings, backend.Servers[0], 0)).ToList();
         List<(int Site, int At)> visits = [];

@@ -39,7 +39,10 @@ public sealed class ProbeQueueTests
         var clock = new ManualClock();
         var queue = new ProbeQueue(new SlowServer(clock, TimeSpan.FromSeconds(25), ProbeCode.L7OK), clock);
         var backend = SampleSites.Settings.Backends[0];
-        var settings = new MonitorSettings("/", TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(10), [], "") { Backend = backend.Name };
+        var settings = new MonitorSettings(new("/"), TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(10), [], "")
+        {
+            Backend = backend.Name,
+        };
         var all = Enumerable.Range(0, 3).Select(_ => new MonitorSeries(settings, backend.Servers[0], 0)).ToList();
         var redirects = new MonitorRedirects(ServiceMap.Of(SampleSites.Settings), SampleSites.Settings.Sites[0]);
         List<int> turns = [];

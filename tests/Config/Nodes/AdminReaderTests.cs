@@ -29,8 +29,8 @@ public sealed class AdminReaderTests
         "socket = /0123456789/0123456789/0123456789/0123456789/0123456789/0123456789/0123456789/0123456789/0123456789/01234567",
         "must be the absolute path")]
     [InlineData("group = \"a b\"", "must be the name of an account or group")]
-    [InlineData("others = all", "must be one of: none, user, operator, admin")]
-    [InlineData("remote = yes", "must be one of: none, user, operator, admin")]
+    [InlineData("others = all", "must be one of: none, user, deploy, operator, admin")]
+    [InlineData("remote = yes", "must be one of: none, user, deploy, operator, admin")]
     public void Rejects_invalid_pbm_settings(string line, string rule) =>
         Assert.StartsWith(rule, TestConfig.ReadSingleError($"{TestConfig.Node}ha.admin.pbm.{line}").Rule);
 

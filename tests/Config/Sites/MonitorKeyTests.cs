@@ -28,7 +28,9 @@ public sealed class MonitorKeyTests
         var settings = TestConfig.ReadValid($"{Shop}ha.sites.\"shop.test\".monitor = \"{url}\"").Services;
         var monitor = settings.Sites[0].Monitor!;
 
-        Assert.Equal((server, target), (settings.Backends.Single(each => each.Name == monitor.Backend).Servers[0].Address, monitor.Target));
+        Assert.Equal(server, settings.Backends.Single(each => each.Name == monitor.Backend).Servers[0].Address);
+        Assert.Equal(target, monitor.Target.PathAndQuery);
+        Assert.DoesNotContain("?", $"{monitor.Url} {monitor.Target}");
         Assert.Equal(url.Contains(".json"), monitor.Headers.Contains(new RouteHeader("X-Format", "json")));
         Assert.All(settings.Backends.Where(backend => backend.NeedsServers), backend =>
         {

@@ -7,7 +7,7 @@ public sealed class EmptyGuardsTests
     private const string Base = TestConfig.Node + TestConfig.App + """
         ha.sites.":80".to = "10.77.0.21:8080"
         ha.services.db { listen = 5000, to = "10.77.0.21:5000" }
-        ha.admin.http.bind = "127.0.0.1:8404"
+        ha.admin.http.bind = "*:8404"
 
         """;
 
@@ -43,5 +43,6 @@ public sealed class EmptyGuardsTests
     [InlineData($"ha.site-defaults.forward-auth = \"http://10.77.0.5:9091/\", {Site}.forward-auth = \"\"")]
     [InlineData($"ha.service-defaults.allow = {Office}, ha.services.dns {{ protocol = udp, listen = 53, to = a, allow = {Everyone} }}")]
     [InlineData("ha.admin.http { auth = [], viewers = [\"a:b\"] }")]
+    [InlineData("ha.admin.http { bind = \"127.0.0.1:8404\", auth = [${?HA_UNSET}] }")]
     public void Exemption_and_inherited_guard_are_accepted(string text) => TestConfig.ReadValid(Base + text);
 }

@@ -86,7 +86,7 @@ public sealed class ReferencePageTests
         {
             var api = new ApiOperation(definition);
             var synonym = $"{definition}" == command.GetPath() ? "" : $"Short for `{definition}`. ";
-            parts.Add($"{synonym}Access level: {definition.Level.ToString().ToLowerInvariant()}. REST API: `{api.Method} {api.Path}`.");
+            parts.Add($"{synonym}Access level: {definition.LevelText}. REST API: `{api.Method} {api.Path}`.");
         }
 
         return string.Join("\n\n", parts.Where(part => part.Length > 0));

@@ -82,7 +82,7 @@ public sealed class ExposedFilesTests : IDisposable
     }
 
     [Theory]
-    [InlineData("ha.admin.http { bind = \"127.0.0.1:8404\", hosts = [] }", 0)]
+    [InlineData("ha.admin.http { bind = \"127.0.0.1:8404\", auth = [] }", 0)]
     [InlineData("ha.alerts { mail = \"a@example.com\", smtp = \"smtp://10.77.0.25:25\" }", 0)]
     [InlineData("ha.alerts { mail = \"a@example.com\", smtp = \"smtp://a:hunter2@10.77.0.25:587\" }", 1)]
     public void Key_that_can_hold_a_login_produces_a_warning_only_with_one(string keys, int count)

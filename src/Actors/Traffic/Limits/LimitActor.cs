@@ -158,7 +158,7 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
             var count =
                 _hitsThisMinute[(hit.Frontend, hit.Limit.Name)] = _hitsThisMinute.GetValueOrDefault((hit.Frontend, hit.Limit.Name)) + 1;
             if (count == 1)
-                RaiseWarning(hit.Frontend, $"a client is over the limit {hit.Limit.Name}: {hit.Limit.ThenText}");
+                RaiseWarning(hit.Frontend, $"a client is over the limit {hit.Limit.Name}");
         }
     }
 

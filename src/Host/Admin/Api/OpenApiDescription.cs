@@ -83,7 +83,7 @@ internal sealed class OpenApiDescription
     {
         operationId = JsonNamingPolicy.CamelCase.ConvertName(OperationIdOf(command)),
         summary = command.Description,
-        description = $"Needs a token of level {command.Level.ToString().ToLowerInvariant()}.",
+        description = $"Needs a token of level {command.LevelText}.",
         tags = new[] { command.Palette },
         parameters,
         responses = new JsonObject

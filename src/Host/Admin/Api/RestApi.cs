@@ -78,11 +78,8 @@ internal sealed class RestApi(IReadOnlyList<PbmCommand> commands, Func<ManagedNo
 
     private ManagedNode Authorize(HttpContext context, ApiToken token, PbmCommand command)
     {
-        if (token.Level < command.Level)
-        {
-            var level = command.Level.ToString().ToLowerInvariant();
-            throw new ApiException(Status403Forbidden, $"{command} needs ha.admin.http.tokens.{token.Name}.level = {level}");
-        }
+        if (!command.IsPermittedAt(token.Level))
+            throw new ApiException(Status403Forbidden, $"{command} needs ha.admin.http.tokens.{token.Name}.level = {command.LevelText}");
 
         var address = context.Connection.RemoteIpAddress ?? IPAddress.None;
         address = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;

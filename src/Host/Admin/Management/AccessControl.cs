@@ -1,11 +1,13 @@
 using System.Globalization;
+using System.Net;
 using System.Net.Sockets;
 using HaActors.Config;
 
 namespace HaActors.Host.Admin.Management;
 
 /// <summary>Determines the access level of a pbm client from the account that the kernel reports for its connection.</summary>
-internal sealed class AccessControl(PbmSettings settings)
+/// <param name="workers">Null if the process has none.</param>
+internal sealed class AccessControl(PbmSettings settings, WorkerDetector? workers)
 {
     /// <summary>
     /// The effective user id of this process. The Uid line of proc_pid_status(5) lists the real, effective, saved and file system ids.
@@ -19,12 +21,17 @@ internal sealed class AccessControl(PbmSettings settings)
     {
         // Skip identifying the client if every client may run the command. Identifying a TCP client reads the kernel's whole connection
         // table.
-        if (command.Level <= settings.Others && command.Level <= settings.Remote)
+        if (command.Level == PbmLevel.User && command.Level <= settings.Others && command.Level <= settings.Remote)
             return null;
         var caller = Caller.Identify(client);
         var (key, level) = caller.IsLocal ? ("others", settings.Others) : ("remote", settings.Remote);
-        if (command.Level <= level || IsPrivileged(caller))
-            return null;
+        if (command.IsPermittedAt(level) || HasFullAccess(caller))
+        {
+            return command.Level > PbmLevel.User && IsWorker(caller)
+                ? $"{command} is refused, because this connection may come from the node's worker. Use ha.admin.pbm.socket directly."
+                : null;
+        }
+
         var members = settings is { Group.Length: > 0, Socket.Length: > 0 }
             ? $" and, through {settings.Socket}, members of the group {settings.Group}"
             : "";
@@ -32,11 +39,20 @@ internal sealed class AccessControl(PbmSettings settings)
     }
 
     /// <summary>True for root and the node's own account, on the socket file. On the port, such a client may be a proxy.</summary>
-    public static bool IsOwner(Socket client) =>
-        client.AddressFamily == AddressFamily.Unix && Caller.Identify(client).User is { } user && (user == 0 || user == OwnUser);
+    public bool IsOwner(Socket client) => client.AddressFamily == AddressFamily.Unix
+        && Caller.Identify(client) is { User: { } user } caller && (user == 0 || user == OwnUser) && !IsWorker(caller);
 
-    /// <summary>True for root, the node's own account and members of the configured group.</summary>
-    public bool IsPrivileged(Caller caller) =>
+    /// <summary>True for root, the node's own account and members of the configured group, but not for a worker.</summary>
+    public bool IsPrivileged(Caller caller) => HasFullAccess(caller) && !IsWorker(caller);
+
+    /// <summary>True for a client on another machine that may read only the state.</summary>
+    public bool IsRemoteViewer(Socket client) => settings.Remote < PbmLevel.Operator
+        && client is { RemoteEndPoint: IPEndPoint from, LocalEndPoint: IPEndPoint to }
+        && !IPAddress.IsLoopback(from.Address) && !from.Address.Equals(to.Address);
+
+    private bool IsWorker(Caller caller) => workers?.MayBeWorker(caller) == true;
+
+    private bool HasFullAccess(Caller caller) =>
         caller.User is { } user
         && (user == 0 || user == OwnUser || (FindGroupId(settings.Group) is { } group && caller.Groups.Contains(group)));
 

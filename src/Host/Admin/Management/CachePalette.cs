@@ -21,6 +21,7 @@ internal static class CachePalette
                 Optional("backend", "Every response of this backend."),
                 Optional("all", "yes: every response.", "no", "yes"),
             ],
-            run => new CacheConsole(run.Console).PurgeAsync(run["url"], run["prefix"], run["site"], run["backend"], run["all"])),
+            run => new CacheConsole(run.Console).PurgeAsync(run["url"], run["prefix"], run["site"], run["backend"], run["all"]))
+        { IsForDeployments = true },
     ];
 }

@@ -19,6 +19,12 @@ internal sealed record Caller(bool IsLocal, uint? User, IReadOnlyList<uint> Grou
     private const int PeerGroups = 59;              // SO_PEERGROUPS
     private const int MaxGroups = 4096;
 
+    /// <summary>Its process ID. Unknown for TCP.</summary>
+    public int? Process { get; private init; }
+
+    /// <summary>The inode of a local client's TCP socket.</summary>
+    public string Inode { get; private init; } = "";
+
     public static Caller Identify(Socket client) =>
         client.AddressFamily == AddressFamily.Unix ? FromUnixSocket(client) : FromTcpSocket(client);
 
@@ -60,7 +66,7 @@ internal sealed record Caller(bool IsLocal, uint? User, IReadOnlyList<uint> Grou
     private static Caller FromUnixSocket(Socket client)
     {
         var credentials = ReadCredentials(client);
-        return new Caller(IsLocal: true, credentials[1], [credentials[2], .. SupplementaryGroupsOf(client)]);
+        return new Caller(IsLocal: true, credentials[1], [credentials[2], .. SupplementaryGroupsOf(client)]) { Process = (int)credentials[0] };
     }
 
     private static uint[] SupplementaryGroupsOf(Socket client)
@@ -80,15 +86,14 @@ internal sealed record Caller(bool IsLocal, uint? User, IReadOnlyList<uint> Grou
     private static Caller FromTcpSocket(Socket client)
     {
         var (clientEnd, serverEnd) = ((IPEndPoint)client.RemoteEndPoint!, (IPEndPoint)client.LocalEndPoint!);
-        var user = FindSocketOwner(clientEnd, serverEnd);
-        return new Caller(user != null || IsLocalAddress(clientEnd.Address), user, []);
+        return FindSocketOwner(clientEnd, serverEnd) ?? new Caller(IsLocalAddress(clientEnd.Address), User: null, []);
     }
 
     /// <summary>
     /// Looks up the client's socket in the kernel's table (proc_net_tcp.txt). The kernel lists an orphaned socket as owned by root and
     /// without an inode, so such entries must be ignored.
     /// </summary>
-    private static uint? FindSocketOwner(IPEndPoint clientEnd, IPEndPoint serverEnd)
+    private static Caller? FindSocketOwner(IPEndPoint clientEnd, IPEndPoint serverEnd)
     {
         const string established = "01";
         // Search both tables, because a dual-stack socket is listed in the IPv6 table, with IPv4-mapped addresses.
@@ -104,7 +109,7 @@ internal sealed record Caller(bool IsLocal, uint? User, IReadOnlyList<uint> Grou
                     continue;
                 var fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
                 if (fields.Length > 9 && fields[1] == local && fields[2] == remote && fields[3] == established && fields[9] != "0")
-                    return uint.Parse(fields[7], CultureInfo.InvariantCulture);
+                    return new Caller(IsLocal: true, uint.Parse(fields[7], CultureInfo.InvariantCulture), []) { Inode = fields[9] };
             }
         }
 

@@ -41,9 +41,9 @@ internal static class ClusterPalette
         {
             NeedsAuthentication = true,
         },
-        new("cluster", "revoke", PbmLevel.Admin, "Revokes an unused token that this node has issued.",
+        new("cluster", "revoke", PbmLevel.Admin, "Revokes an unused token of any node. Fails if a node that may have it is unreachable.",
             [Argument.Required("token", "The token, its id from cluster tokens, or all.")],
-            run => Task.FromResult(Revoke(run)))
+            RevokeAsync)
         {
             NeedsAuthentication = true,
         },
@@ -71,15 +71,13 @@ internal static class ClusterPalette
             Changed = false,
         };
 
-    private static CommandResult Revoke(Invocation run)
+    private static async Task<CommandResult> RevokeAsync(Invocation run)
     {
-        var id = JoinToken.Parse(run["token"])?.Id ?? run["token"];
-        var count = JoinsOf(run).Invitations.Revoke(id);
-        if (count == 0 && id != Invitations.All)
-            return new CommandResult(false, "this node has no such token: it is used or expired, or another node has issued it");
-        var text = count == 1 ? "revoked 1 token" : $"revoked {count} tokens";
-        run.Console.RecordEvent("cluster", text);
-        return new CommandResult(true, text) { Changed = count > 0 };
+        var revoker = run.Node.Revoker ?? throw new RevisionException("this node is not in service yet");
+        var (count, result) = await revoker.RevokeAsync(JoinToken.Parse(run["token"])?.Id ?? run["token"], run.Console.Settings);
+        if (result.Ok || count > 0)
+            run.Console.RecordEvent("cluster", result.Text);
+        return result;
     }
 
     private static CommandResult CreateToken(Invocation run)

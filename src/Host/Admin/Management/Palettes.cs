@@ -77,11 +77,11 @@ internal static class Palettes
                 ServerPalette.AllowOutage,
             ],
             run => run.Maintenance.DrainNodeAsync(run["node"], run["wait"], run["timeout"], run[ServerPalette.AllowOutage.Name]))
-        { PageName = "drain" },
+        { PageName = "drain", IsForDeployments = true },
         new("node", "undrain", PbmLevel.Admin, "Allows a drained node to own VIPs again.",
             [Node],
             run => run.Console.UndrainAsync(run["node"]))
-        { PageName = "undrain" },
+        { PageName = "undrain", IsForDeployments = true },
         new("node", "forget", PbmLevel.Admin, "Removes a node that is permanently down from the node list of the whole cluster.",
             [Node],
             run => run.Console.ForgetNodeAsync(run["node"]))
@@ -99,7 +99,7 @@ internal static class Palettes
                 WithShortSwitch("weight", "0-256, or 'configured' to restore the weight from the configuration."),
             ],
             run => run.Console.SetServerAsync(run["backend"], run["server"], run["state"], run["weight"]))
-        { PageName = "server" },
+        { PageName = "server", IsForDeployments = true },
         .. ServerPalette.Commands,
         .. DiagnosisPalette.Commands,
         new("lb", "set-frontend", PbmLevel.Admin, "Opens or closes a frontend on all nodes; existing sessions continue.",
@@ -170,20 +170,24 @@ internal static class Palettes
             [],
             run => run.Console.RetryOrdersAsync()),
         Table.Of(ClientMessages.GetLimits.Instance, (ClientMessages.LimitTable reply) => reply.Rows)
+            .WithPublicRows(row => row with { Over = "", Then = "" })
             .Show("limit", "Shows the client limits of this node's frontends and how often they were exceeded."),
 
         Table.Of(ClientMessages.GetBans.Instance, (ClientMessages.BanTable reply) => reply.Rows).WithWarning(reply => reply.Warning)
-            .Show("ban", "Lists the banned addresses and networks, with expiry time and reason.") with { Level = PbmLevel.Operator },
+            .Show("ban", "Lists the banned addresses and networks, with expiry time and reason.")
+            with { Level = PbmLevel.Operator, IsForDeployments = true },
         new("ban", "add", PbmLevel.Admin, "Blocks a client IP address or network on all nodes and frontends.",
             [
                 Required("network", "An address, or a network such as 192.0.2.0/24."),
                 Optional("time", "Duration of the ban, such as 10m.", "1h", "1d"),
                 Optional("reason", "Reason for the ban, displayed by ban show."),
             ],
-            run => run.Console.AddBanAsync(run["network"], run["time"], run["reason"])),
+            run => run.Console.AddBanAsync(run["network"], run["time"], run["reason"]))
+        { IsForDeployments = true },
         new("ban", "remove", PbmLevel.Admin, "Unbans an address or a network, which unblocks its clients.",
             [Required("network", "The address or network, as listed by ban show.")],
-            run => run.Console.RemoveBanAsync(run["network"])),
+            run => run.Console.RemoveBanAsync(run["network"]))
+        { IsForDeployments = true },
 
         Table.Of(GetHealth.Instance, (HealthTable reply) => reply.Rows).ByBackend(row => row.Backend).WithLayout(HealthMatrix.ToTable)
             .Show("health", "Shows each node's health check result for each server."),

@@ -20,6 +20,12 @@ internal sealed record PbmCommand(
     /// </summary>
     public bool NeedsAuthentication { get; init; }
 
+    /// <summary>True if <see cref="PbmLevel.Deploy"/> may run it too. It must neither show a secret nor redirect traffic.</summary>
+    public bool IsForDeployments { get; init; }
+
+    /// <summary>The lowest levels that may run it, as they are written.</summary>
+    public string LevelText => $"{(IsForDeployments ? "deploy or " : "")}{Level.ToString().ToLowerInvariant()}";
+
     /// <summary>True if the help of haactors omits the command, because another one replaces it for everyday use.</summary>
     public bool IsHidden { get; init; }
 
@@ -29,11 +35,16 @@ internal sealed record PbmCommand(
     /// <summary>Reads all rows of a <c>show</c> command. At level user, that makes the table a status page.</summary>
     public Func<NodeConsole, RowFormat, Task<CommandResult>>? ReadTable { get; init; }
 
+    /// <summary>Replaces <see cref="ReadTable"/> for the pages' read-only users, if they may not see all of it.</summary>
+    public Func<NodeConsole, RowFormat, Task<CommandResult>>? ReadPublicTable { get; init; }
+
     /// <summary>Offers the command to the live page: a change as <c>POST /order/NAME</c>, a query as <c>GET /NAME.json</c>.</summary>
     public string? PageName { get; init; }
 
     /// <summary>True if the command can activate a configuration. Its reply then waits for counts that were read afterwards.</summary>
     public bool ReplacesSettings { get; init; }
+
+    public bool IsPermittedAt(PbmLevel level) => level >= Level || (level == PbmLevel.Deploy && IsForDeployments);
 
     /// <summary>Adds an argument with which a <c>show</c> command prints the details of one row.</summary>
     public PbmCommand WithDetail(string name, string description, Func<Invocation, Task<CommandResult>> detail) => this with
@@ -99,6 +110,8 @@ internal sealed record ManagedNode(NodeConsole Console, ActorSystem? ActorSystem
     public RolloutCoordinator? Rollouts { get; init; }
 
     public JoinServer? Joins { get; init; }
+
+    public TokenRevoker? Revoker { get; init; }
 
     public AlertTable Alerts { get; init; } = new(TimeProvider.System);
 

@@ -16,6 +16,7 @@ internal sealed partial class PbmServer : IDisposable
     private static readonly TimeSpan RejectionLogInterval = TimeSpan.FromMinutes(1);
 
     private readonly ILogger _logger;
+    private readonly WorkerDetector? _workers;
     private readonly CancellationTokenSource _stopped = new();
     private ManagedNode? _node;
     private PbmListener? _port;
@@ -25,10 +26,11 @@ internal sealed partial class PbmServer : IDisposable
 
     /// <summary>Opens the listeners. Clients wait in the backlog until the first call of <see cref="AttachNode"/>.</summary>
     /// <exception cref="IOException">The port is not available. The message is for the operator.</exception>
-    public PbmServer(PbmSettings settings, IReadOnlyList<PbmCommand> commands, ILogger? logger = null)
+    public PbmServer(PbmSettings settings, IReadOnlyList<PbmCommand> commands, ILogger? logger = null, WorkerDetector? workers = null)
     {
+        _workers = workers;
         _logger = logger ?? NullLogger.Instance;
-        Access = new AccessControl(settings);
+        Access = new AccessControl(settings, _workers);
         Commands = [.. commands.Select(JsonResult.AddTo)];
         Help = HelpOf(commands);
         _path = settings.Socket;
@@ -71,7 +73,7 @@ internal sealed partial class PbmServer : IDisposable
     /// <exception cref="IOException">A listener is not available. The message is for the operator.</exception>
     public void Reconfigure(PbmSettings settings)
     {
-        Access = new AccessControl(settings);
+        Access = new AccessControl(settings, _workers);
         if (!Equals(settings.Endpoint, _endpoint))
             RebindTcp(settings.Endpoint);
         if (settings.Socket != _path)

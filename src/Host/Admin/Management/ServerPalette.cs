@@ -35,11 +35,13 @@ internal static class ServerPalette
                 Optional("timeout", "Maximum time to wait, such as 5m.", "5m"),
                 AllowOutage,
             ],
-            run => run.Maintenance.DrainServerAsync(run["host"], run["wait"], run["timeout"], run[AllowOutage.Name])),
+            run => run.Maintenance.DrainServerAsync(run["host"], run["wait"], run["timeout"], run[AllowOutage.Name]))
+        { IsForDeployments = true },
         new("server", "undrain", PbmLevel.Admin,
             "Ends the drain of an address or a host, which enables it again. Servers in maintenance stay there.",
             [Host],
-            run => new ServerConsole(run.Console).UndrainAsync(run["host"])),
+            run => new ServerConsole(run.Console).UndrainAsync(run["host"]))
+        { IsForDeployments = true },
     ];
 
     public static readonly PbmCommand[] Commands =

@@ -28,6 +28,8 @@ internal sealed record Table<TReply, TRow>(Func<NodeConsole, Task<TReply>> Query
 
     private Func<List<TRow>, ServiceMap, TextTable>? LayOut { get; init; }
 
+    private Func<TRow, TRow>? Redact { get; init; }
+
     /// <summary>Lets the command take the name of one row.</summary>
     public Table<TReply, TRow> ByName(Func<TRow, string> nameOf) => this with { NameOf = nameOf };
 
@@ -35,6 +37,9 @@ internal sealed record Table<TReply, TRow>(Func<NodeConsole, Task<TReply>> Query
     public Table<TReply, TRow> ByBackend(Func<TRow, string> backendOf) => this with { BackendOf = backendOf };
 
     public Table<TReply, TRow> WithWarning(Func<TReply, string?> warningOf) => this with { WarningOf = warningOf };
+
+    /// <summary>Removes from each row what the pages' read-only users may not see.</summary>
+    public Table<TReply, TRow> WithPublicRows(Func<TRow, TRow> redact) => this with { Redact = redact };
 
     /// <summary>Replaces the one line for each row in the output format table.</summary>
     public Table<TReply, TRow> WithLayout(Func<List<TRow>, ServiceMap, TextTable> layOut) => this with { LayOut = layOut };
@@ -48,6 +53,9 @@ internal sealed record Table<TReply, TRow>(Func<NodeConsole, Task<TReply>> Query
         {
             RowType = typeof(TRow),
             ReadTable = (node, format) => ReadAsync(node, palette, name: "", format),
+            ReadPublicTable = Redact is null
+                ? null
+                : (node, format) => (this with { RowsOf = reply => RowsOf(reply).Select(Redact) }).ReadAsync(node, palette, "", format),
         };
 
         Task<CommandResult> Run(Invocation run) =>

@@ -30,10 +30,9 @@ internal sealed class PaletteActor : CommandHandlerActor
     private void Run(PbmCommand command, Command request)
     {
         var client = Sender;
-        if (command.Level > _level)
+        if (!command.IsPermittedAt(_level))
         {
-            var needed = command.Level.ToString().ToLowerInvariant();
-            client.Tell(new ErroredCommandResponse($"{command} on this port needs ha.admin.petabridge.level = {needed}."));
+            client.Tell(new ErroredCommandResponse($"{command} on this port needs ha.admin.petabridge.level = {command.LevelText}."));
             return;
         }
 

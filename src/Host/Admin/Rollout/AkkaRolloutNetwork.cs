@@ -46,7 +46,8 @@ internal sealed class AkkaRolloutNetwork(Func<ActorSystem> currentSystem) : IRol
     public async Task<RolloutResponse> SendAsync(ClusterNode peer, RolloutRequest request)
     {
         var isQuery = request is RolloutRequest.Ping or RolloutRequest.GetHistory or RolloutRequest.GetChunk or RolloutRequest.Renew
-            or RolloutRequest.StartFailed or RolloutRequest.Introduce or RolloutRequest.CompareFiles or UpgradeRequest;
+            or RolloutRequest.StartFailed or RolloutRequest.Introduce or RolloutRequest.CompareFiles or UpgradeRequest
+            or RolloutRequest.Revoke;
         var timeout = isQuery ? QueryTimeout : WorkTimeout;
         try
         {

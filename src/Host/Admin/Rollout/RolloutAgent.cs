@@ -6,6 +6,7 @@ using HaActors.Host.Admin.Commands;
 using HaActors.Host.Lists;
 using HaActors.Host.Preflight;
 using HaActors.Host.Common;
+using HaActors.Host.Joining;
 using HaActors.Host.Revisions;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
@@ -56,6 +57,8 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
 
     /// <summary>Null until the node has one.</summary>
     public IUpgradeAgent? Upgrades { get; set; }
+
+    public Invitations? Invitations { private get; set; }
 
     /// <summary>Null until the node has one.</summary>
     public FilePublisher? Files { get; set; }
@@ -185,6 +188,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         End end => await RunExclusiveAsync(() => EndAsync(end)),
         UpgradeRequest.Try when _trial is { } trial => new() { Error = $"a rollout from {trial.Coordinator.Name} is in progress" },
         UpgradeRequest step when Upgrades is { } upgrades => new() { Upgrade = await upgrades.HandleAsync(step) },
+        Revoke revoke => new() { Text = $"{Invitations?.Revoke(revoke.Id) ?? 0}" },
         Introduce introduce => Introductions.Respond(reloader.Members, introduce),
         StartFailed failed => ReportFailedStart(failed),
         _ => RolloutResponse.Done,

@@ -12,6 +12,7 @@ namespace HaActors.Host.Admin.Rollout;
 [JsonDerivedType(typeof(UpgradeRequest.Try), "upgrade-try")]
 [JsonDerivedType(typeof(UpgradeRequest.Run), "upgrade-run")]
 [JsonDerivedType(typeof(UpgradeRequest.GetResult), "upgrade-result")]
+[JsonDerivedType(typeof(Revoke), "revoke")]
 [JsonDerivedType(typeof(Reload), "reload")]
 [JsonDerivedType(typeof(GetHistory), "get-history")]
 [JsonDerivedType(typeof(GetChunk), "get-chunk")]
@@ -33,6 +34,9 @@ internal abstract record RolloutRequest
 
     /// <inheritdoc cref="Introductions"/>
     public sealed record Introduce(Introduction Sender) : RolloutRequest;
+
+    /// <summary>Revokes the node's join tokens, and returns their number. Release 0.12 returns an error.</summary>
+    public sealed record Revoke(string Id) : RolloutRequest;
 
     /// <summary>Reloads the node's own file, or only validates it.</summary>
     public sealed record Reload(bool IsDryRun) : RolloutRequest;

@@ -27,12 +27,16 @@ internal sealed class RolloutService
         Coordinator = new RolloutCoordinator(reloader, _agent, _network, node, TimeProvider.System);
         _agent.Files = Coordinator.Files;
         Joins = new JoinServer(new InvitingNode(reloader, Coordinator, _agent.Follower, _network, Node), TimeProvider.System);
+        _agent.Invitations = Joins.Invitations;
+        Revoker = new TokenRevoker(Joins.Invitations, _network, node);
         reloader.Reloaded += _ => _reloaded.Release();
     }
 
     public RolloutCoordinator Coordinator { get; }
 
     public JoinServer Joins { get; }
+
+    public TokenRevoker Revoker { get; }
 
     public IRolloutNetwork Network => _network;
 

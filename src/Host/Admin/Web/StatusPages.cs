@@ -263,7 +263,7 @@ internal sealed partial class StatusPages : IAsyncDisposable
 
     private async Task ServeTableAsync(HttpContext context, PbmCommand table)
     {
-        var result = await ShowAsync(table, RowFormat.Json);
+        var result = await ShowAsync(context, table, RowFormat.Json);
         context.Response.StatusCode = result.Ok ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
         context.Response.ContentType = result.Ok ? "application/json" : "text/plain; charset=utf-8";
         await context.Response.WriteAsync(result.Text + "\n");
@@ -318,7 +318,7 @@ internal sealed partial class StatusPages : IAsyncDisposable
     private async Task ServePageAsync(HttpContext context) => await WritePageAsync(
         context,
         Palettes.Pages.Select(table => table.Palette),
-        await Task.WhenAll(Palettes.Pages.Select(table => ShowAsync(table, RowFormat.Html))));
+        await Task.WhenAll(Palettes.Pages.Select(table => ShowAsync(context, table, RowFormat.Html))));
 
     private async Task WritePageAsync(HttpContext context, IEnumerable<string> subjects, CommandResult[] tables)
     {
@@ -328,8 +328,13 @@ internal sealed partial class StatusPages : IAsyncDisposable
         await context.Response.WriteAsync(StatusPage.Render(_node, subjects.Zip(tables), _console?.Worker?.Counters));
     }
 
-    private Task<CommandResult> ShowAsync(PbmCommand table, RowFormat format) =>
-        _console is { } console ? console.ExecuteAsync(() => table.ReadTable!(console, format)) : Task.FromResult(NotInService);
+    private async Task<CommandResult> ShowAsync(HttpContext context, PbmCommand table, RowFormat format)
+    {
+        var isViewer = !context.User.IsInRole(PageAuthentication.Operator);
+        var read = (isViewer ? table.ReadPublicTable : null) ?? table.ReadTable!;
+        var result = _console is { } console ? await console.ExecuteAsync(() => read(console, format)) : NotInService;
+        return isViewer ? result with { Text = OperatorAddresses.Hide(result.Text) } : result;
+    }
 
     /// <summary>Keeps the web server from handling process signals, which belong to the node.</summary>
     private sealed class ProcessLifetime : IHostLifetime

@@ -50,7 +50,8 @@ internal sealed class MonitorProbe(CheckSettings check, PageProbeSettings page, 
     private Task<ProbeResult> RequestAsync(PhpVariable[] variables, CancellationToken cancel)
     {
         // PHP's routers get the URL with its prefix.
-        var request = variables.Length == 0 ? _request : _request with { Uri = page.MonitorUrl!, PhpVariables = [.. variables] };
+        var url = page.MonitorUrl!.Value.PathAndQuery;
+        var request = variables.Length == 0 ? _request : _request with { Uri = url, PhpVariables = [.. variables] };
         return page.Pool.UsesHttp2
             ? new Http2MonitorRequest(check, page with { Request = _request }, server, time).SendAsync(cancel)
             : new Http1MonitorRequest(check, page with { Request = request }, server, time).SendAsync(cancel);

@@ -13,7 +13,7 @@ public sealed record PageProbeSettings(HttpProbeSettings Request, HttpPoolSettin
     public bool IsSecure { get; init; }
 
     /// <summary>For a site's monitor: its URL before <c>strip-prefix</c>. Null for a status probe.</summary>
-    public string? MonitorUrl { get; init; }
+    public RequestUrl? MonitorUrl { get; init; }
 
     /// <inheritdoc cref="MonitorSettings.MaxHeadBytes"/>
     public int MaxHeadBytes { get; init; } = NodeSettings.MinBufferSize;

@@ -32,7 +32,7 @@ public sealed class LimitActorTests : VirtualTimeTest
         Assert.Equal(
             new TrafficMessages.BanClient(IPNetwork.Parse("10.0.0.1/32"), TimeSpan.FromHours(1), "www: crowd, src conn-rate 1/10s"),
             Expect<TrafficMessages.BanClient>());
-        Assert.Equal("a client is over the limit crowd: ban 1h", Expect<TrafficMessages.FrontendWarning>().Text);
+        Assert.Equal("a client is over the limit crowd", Expect<TrafficMessages.FrontendWarning>().Text);
         limits.Tell(ClientMessages.GetLimits.Instance);
         var row = Assert.Single(Expect<ClientMessages.LimitTable>().Rows);
         Assert.Equal(new ClientMessages.LimitRow("www", "crowd", "src conn-rate 1/10s", "ban 1h", 1), row);

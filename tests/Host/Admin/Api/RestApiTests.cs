@@ -30,6 +30,25 @@ public sealed class RestApiTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Token_for_deployments_reads_the_state_and_changes_only_servers_drains_bans_and_the_cache()
+    {
+        await _node.ReloadAsync("ha.admin.http.tokens.admin.level = deploy");
+        List<string> permitted = [];
+        foreach (var operation in HaActors.Host.Admin.Management.Palettes.All.Select(command => new ApiOperation(command)))
+        {
+            var status = await _node.StatusAsync($"{operation.Method} {operation.Path}?unknown=1", "admin");
+            if (operation.Command.Level == PbmLevel.User)
+                Assert.Equal(400, status);
+            else if (status != 403)
+                permitted.Add($"{operation.Command}");
+        }
+
+        Assert.Equal(
+            "ban add, ban remove, ban show, cache purge, lb set-server, node drain, node undrain, server drain, server undrain",
+            string.Join(", ", permitted.Order(StringComparer.Ordinal)));
+    }
+
+    [Fact]
     public async Task Api_returns_401_for_status_page_credentials_and_for_a_wrong_token()
     {
         await _node.ReloadAsync("ha.admin.http.auth = [\"a:b\"]");

@@ -178,5 +178,5 @@ public sealed class MonitorProbeTests : IDisposable
     }
 
     private static PageProbeSettings Create(string url, string text, HttpPoolSettings pool) =>
-        new(new("GET", url, "shop.test", [new(200, 399)]) { ExpectedText = text }, pool) { MonitorUrl = url };
+        new(new("GET", url, "shop.test", [new(200, 399)]) { ExpectedText = text }, pool) { MonitorUrl = new(url) };
 }
