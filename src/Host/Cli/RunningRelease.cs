@@ -27,11 +27,11 @@ internal static class RunningRelease
         }
     }
 
-    /// <summary>True if a peer is connected to a node of an earlier release, which opens its cluster port unasked.</summary>
+    /// <summary>True if a peer is connected to a node of release 0.12, which opens its cluster port unasked.</summary>
     public static bool HasUnconfiguredPeers(HostSettings settings)
     {
         var port = new IPEndPoint(settings.Services.Node.Address, settings.Cluster.Port);
-        return !IPAddress.IsLoopback(port.Address) && Find(settings.Admin.Pbm.Socket) is "0.10" or "0.11" or "0.12"
+        return !IPAddress.IsLoopback(port.Address) && Find(settings.Admin.Pbm.Socket) == "0.12"
             && IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpConnections()
                 .Any(connection => connection.State == TcpState.Established && connection.LocalEndPoint.Equals(port));
     }

@@ -66,7 +66,10 @@ internal sealed record Caller(bool IsLocal, uint? User, IReadOnlyList<uint> Grou
     private static Caller FromUnixSocket(Socket client)
     {
         var credentials = ReadCredentials(client);
-        return new Caller(IsLocal: true, credentials[1], [credentials[2], .. SupplementaryGroupsOf(client)]) { Process = (int)credentials[0] };
+        return new Caller(IsLocal: true, credentials[1], [credentials[2], .. SupplementaryGroupsOf(client)])
+        {
+            Process = (int)credentials[0],
+        };
     }
 
     private static uint[] SupplementaryGroupsOf(Socket client)
