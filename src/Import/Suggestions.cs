@@ -21,6 +21,8 @@ internal static class Suggestions
             yield return "ha.services with role = primary, which follows Patroni or Sentinel and never uses two primaries";
         if (proxied.Exists(frontend => frontend.GetValue("mode") == "http" && frontend.Has("tls")))
             yield return "ha.sites, which obtains and renews the certificates";
+        if (ha.EntriesOf("vips").Count > 0)
+            yield return "a cluster, which needs a key: haactors invite creates both, and haactors cluster-key only the key";
         if (!ha.Has("alerts") && (frontends.Count > 0 || ha.Has("vips")))
             yield return "ha.alerts, which sends each incident by mail or to a webhook";
     }

@@ -58,7 +58,7 @@ public sealed class PetabridgeAdapterTests : IDisposable
     {
         Start(Palettes.All.Concat(TestPalette.Commands()), PbmLevel.User);
         Assert.Equal(0, (await PbmAsync("test", "count")).Status);
-        Assert.Contains("ha.admin.petabridge.level = admin", (await PbmAsync("node", "drain", "-node", "h1")).Error);
+        Assert.Contains("ha.admin.petabridge.level = deploy or admin", (await PbmAsync("node", "drain", "-node", "h1")).Error);
         Assert.Contains("ha.admin.petabridge.level = operator", (await PbmAsync("config", "show")).Error);
     }
 

@@ -52,9 +52,10 @@ public sealed class StatusPagesTests : IAsyncLifetime
     [InlineData("/certificate.json", "certificate", "/etc/www.pem")]
     [InlineData("/cache.json", "notStored", "private:1")]
     [InlineData("/limit.json", "limit", "crowd")]
+    [InlineData("/limit.json", "over", "")]
     [InlineData("/counters.json", "reason", "BadChecksum")]
     [InlineData("/health.json", "check", "L7OK")]
-    public async Task Json_endpoints_return_the_same_rows_as_pbm(string path, string key, string value)
+    public async Task Json_endpoints_return_the_rows_of_pbm_without_rules(string path, string key, string value)
     {
         _pages.Console = Console();
         var rows = await _client.GetFromJsonAsync<JsonElement[]>(path);
