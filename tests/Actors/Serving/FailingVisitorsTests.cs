@@ -63,7 +63,8 @@ public sealed class FailingVisitorsTests
             Backend = backend.Name,
         };
         var all = Enumerable.Range(0, Sites)
-            .Select(site => new MonitorSeries(site == 0 ? settings with { Target = new("/fast") } : settings, backend.Servers[0], 0)).ToList();
+            .Select(site => new MonitorSeries(site == 0 ? settings with { Target = new("/fast") } : settings, backend.Servers[0], 0))
+            .ToList();
         List<(int Site, int At)> visits = [];
         for (var now = 0; now < Duration; now++, clock.AdvanceSeconds(1))
         {
