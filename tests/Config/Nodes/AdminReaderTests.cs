@@ -10,7 +10,7 @@ public sealed class AdminReaderTests
     {
         var pbm = TestConfig.ReadValid(TestConfig.Node).Admin.Pbm;
         Assert.Equal(
-            ("/run/haactors/pbm.sock", "haactors", PbmLevel.User, PbmLevel.Admin), (pbm.Socket, pbm.Group, pbm.Others, pbm.Remote));
+            ("/run/haactors/pbm.sock", "haactors", PbmLevel.User, PbmLevel.User), (pbm.Socket, pbm.Group, pbm.Others, pbm.Remote));
         Assert.Equal("127.0.0.1:9110", pbm.Endpoint!.ToString());
     }
 
