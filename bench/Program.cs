@@ -55,6 +55,8 @@ try
         case ["mail"]:
             using (var mail = new MailLoginBench())
                 return mail.Run(programs);
+        case ["delivery"]:
+            return DeliveryBench.Run(programs);
         case ["http3"]:
             return Http3Bench.Run(programs);
         case ["visitors"]:

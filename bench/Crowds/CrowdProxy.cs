@@ -55,6 +55,10 @@ internal sealed class CrowdProxy : IDisposable
             modules + "daemon off; master_process off; pid nginx.pid; error_log /dev/null; events { worker_connections 16000; }\n" + blocks,
             ["nginx", "-p", folder, "-e", "stderr", "-c", file]));
 
+    public static CrowdProxy StartDovecot(int port, string config) => new(LastProcessor, port, (folder, file) => (
+        $"base_dir = {folder}/run\nstate_dir = {folder}/state\nlog_path = /dev/null\nlisten = *\nssl = no\n{config}",
+        ["dovecot", "-F", "-c", file]));
+
     public void Dispose()
     {
         _process.Kill(entireProcessTree: true);

@@ -6,6 +6,6 @@ internal static class NetworkParsers
     public static IEnumerable<FuzzTarget> All =>
     [
         .. WireParsers.All, .. PeerFrameParsers.All, .. HttpParsers.All, .. HeaderParsers.All, .. LoginParsers.All,
-        ControlStreamParser.Target,
+        .. LmtpParsers.All, ControlStreamParser.Target,
     ];
 }

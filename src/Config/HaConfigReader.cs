@@ -292,6 +292,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         reading.Warnings.UnionWith(InternalPaths.FindWarnings(services));
         PlainHttpCheck.Run(sites, services, reading);
         reading.Warnings.UnionWith(ServiceHints.FindWarnings(services));
+        LoginProtection.Check(services, root, reading);
         reading.Warnings.UnionWith(new UnwatchedPorts(services, withSites, root).FindWarnings());
         reading.Warnings.UnionWith(KernelModeWarnings.Find(services, IsOffline));
         ApplyReader.Validate(settings, reading);

@@ -171,9 +171,10 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
     }
 
     /// <summary>Reports every key that was not read. Omits the value, because the key may be a misspelled password key.</summary>
-    public void RejectUnknownKeys()
+    /// <param name="except">A removed key that has an error of its own.</param>
+    public void RejectUnknownKeys(string? except = null)
     {
-        foreach (var (key, value) in block.Fields.Where(f => !_read.Contains(f.Key)))
+        foreach (var (key, value) in block.Fields.Where(f => !_read.Contains(f.Key) && f.Key != except))
         {
             // Report only the first word. A key that contains a space is most likely a key followed by its value, with the '=' in the wrong
             // place, and that value may be a secret.

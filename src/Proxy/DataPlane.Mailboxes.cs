@@ -11,7 +11,10 @@ public sealed partial class DataPlane
 {
     private UserDirectory _users = UserDirectory.Empty;
 
-    /// <summary>Routes new logins by a placement, and closes the sessions that it puts on another server.</summary>
+    /// <summary>
+    /// Routes new logins and recipients by a placement, and closes the sessions that it puts on another server. Deliveries continue; see
+    /// <see cref="CountMovedDeliveries"/>.
+    /// </summary>
     /// <param name="order">Null if routing by user is turned off.</param>
     /// <returns>The number of sessions closed.</returns>
     public int SetPlacement(PlacementOrder? order)
@@ -24,7 +27,11 @@ public sealed partial class DataPlane
             _loops.Run((loop, _) =>
             {
                 loop.Backends.Users.Directory = users;
-                foreach (var session in changed is null ? [] : FindMisplaced(loop, changed))
+                if (changed is null)
+                    return;
+                foreach (var session in loop.Frontends.LmtpSessions.All)
+                    session.Review(changed);
+                foreach (var session in FindMisplaced(loop, changed))
                 {
                     session.Kill(SessionOutcome.Killed);
                     Interlocked.Increment(ref closed);
@@ -41,6 +48,15 @@ public sealed partial class DataPlane
         var count = 0;
         var locator = new UserLocator(order.Rules, order.Placement);
         ChangeUnlessDisposed(() => _loops.Run((loop, _) => Interlocked.Add(ref count, FindMisplaced(loop, locator).Count)));
+        return count;
+    }
+
+    /// <summary>Returns the number of messages that are still on their way to a server which the placement does not allow.</summary>
+    public int CountMovedDeliveries()
+    {
+        var count = 0;
+        ChangeUnlessDisposed(() => _loops.Run((loop, _) =>
+            Interlocked.Add(ref count, loop.Frontends.LmtpSessions.All.Count(session => session.DelaysMove))));
         return count;
     }
 

@@ -4,6 +4,7 @@ using HaActors.Proxy.Broker;
 using HaActors.Proxy.Cache;
 using HaActors.Proxy.Compressors;
 using HaActors.Proxy.Core;
+using HaActors.Proxy.Delivery;
 using HaActors.Proxy.Failures;
 using HaActors.Proxy.Folders;
 using HaActors.Proxy.Frontends;
@@ -19,7 +20,6 @@ using HaActors.Proxy.Messages;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Relay;
 using HaActors.Proxy.Rules;
-using HaActors.Proxy.SocketMap;
 using HaActors.Proxy.Stages;
 using HaActors.Proxy.Tcp;
 
@@ -82,7 +82,7 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
             TcpSessions = new(loop, MemoryCost.Session, () => new TcpSession(loop)),
             HttpSessions = new(loop, MemoryCost.Session, () => new HttpSession(loop)),
             StreamSessions = new(loop, MemoryCost.Session, () => new StreamSession(loop)),
-            SocketMapSessions = new(loop, SocketMapSession.Size, () => new SocketMapSession(loop)),
+            LmtpSessions = new(loop, LmtpSession.Size, () => new LmtpSession(loop)),
             Idle = new IdleClients(loop, _loops),
         });
         _loops.Add(loop);

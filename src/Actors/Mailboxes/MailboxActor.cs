@@ -192,8 +192,11 @@ internal sealed class MailboxActor : ReceiveActor, IWithTimers
         var now = Now;
         _problemsSince = problems.Keys.ToDictionary(subject => subject, subject => _problemsSince.GetValueOrDefault(subject, now));
         _services.Problems.Clear(ProblemKind.MailPlacement, subject => !problems.ContainsKey(subject));
-        foreach (var (subject, text) in problems.Where(problem => now - _problemsSince[problem.Key] >= ProblemDelay))
-            _services.Problems.Raise(ProblemKind.MailPlacement, subject, text);
+        foreach (var (subject, text) in problems)
+        {
+            if (subject == PlacementTexts.HashSubject || now - _problemsSince[subject] >= ProblemDelay)
+                _services.Problems.Raise(ProblemKind.MailPlacement, subject, text);
+        }
     }
 
     private MailboxMessages.Progress GetProgress()
@@ -213,7 +216,7 @@ internal sealed class MailboxActor : ReceiveActor, IWithTimers
         var plane = _services.DataPlane;
         var added = next.Backends.Except(_settings.Current.Mailboxes?.Backends ?? []).ToList();
         var nodes = _snapshot?.View.Nodes.Values.Select(node => $"{node.Address.Host}".Trim('[', ']')) ?? [];
-        var count = Agent?.Predict(next.Rules, nodes) is { } order ? await plane.CountMisplacedAsync(order) : 0;
+        var count = Agent?.Predict(next, nodes) is { } order ? await plane.CountMisplacedAsync(order) : 0;
         foreach (var filter in added.Select(backend => new SessionFilter(Backend: backend) { SkipsRoutedByUser = true }))
             count += (await plane.ListSessionsAsync(filter, int.MaxValue)).Length;
         return new(count);

@@ -18,7 +18,7 @@ public sealed class MailboxState(StoredMailboxes stored, IStateStore<StoredMailb
     {
         IsConfigured = true;
         Agent = settings.Mailboxes is null ? null : Agent ?? new PlacementAgent(settings.Node.Name, stored);
-        Agent?.Configure(settings.Mailboxes!.Rules, now.ToUnixTimeMilliseconds());
+        Agent?.Configure(settings.Mailboxes!.Rules, now.ToUnixTimeMilliseconds(), settings.Mailboxes.RulesWithDomain);
         Save();
     }
 

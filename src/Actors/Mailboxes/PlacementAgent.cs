@@ -32,6 +32,8 @@ internal sealed class PlacementAgent
 
     private readonly string _self;
     private readonly HostClock _clock = new();
+    private string _ownDigest = "";
+    private string? _digestWithDomain;
     private TimeSpan? _joinDeadline;
     private TimeSpan? _enforcedAt;
 
@@ -59,17 +61,22 @@ internal sealed class PlacementAgent
     /// <summary>The rules that the node needs to continue, and a peer that has them; otherwise null.</summary>
     public (string Digest, string Peer)? Missing { get; private set; }
 
+    /// <summary>True if the node offers the hash with the domain only because the cluster has it.</summary>
+    public bool InheritsDomain => _digestWithDomain is not null && Stored.Offer?.Digest == _digestWithDomain;
+
     /// <summary>Takes the rules of the node's own configuration. Call it before the first <see cref="Step"/>.</summary>
     /// <param name="nowUnixMs">Orders the changes that nodes make without hearing each other.</param>
-    public void Configure(MailboxRules rules, long nowUnixMs)
+    /// <param name="withDomain">See <see cref="MailboxSettings.RulesWithDomain"/>.</param>
+    public void Configure(MailboxRules rules, long nowUnixMs, MailboxRules? withDomain = null)
     {
-        var digest = Library.Add(rules);
+        _ownDigest = Library.Add(rules);
+        _digestWithDomain = withDomain is null ? null : Library.Add(withDomain);
         var offer = Stored.Offer;
         // A node's first rules are no change, so a new node with an old file does not displace the cluster's.
         var stamp = offer?.Stamp ?? 0;
-        if (offer is not null && offer.Digest != digest)
+        if (offer is not null && offer.Digest != _ownDigest && offer.Digest != _digestWithDomain)
             stamp = Math.Max(nowUnixMs, Math.Max(offer.Stamp, Stored.Placement?.Rules.Stamp ?? 0) + 1);
-        Stored = Stored with { Offer = new RulesOffer(digest, stamp, _self) };
+        Stored = Stored with { Offer = new RulesOffer(ChooseOwnDigest(), stamp, _self) };
     }
 
     /// <summary>Records that the workers have applied an order.</summary>
@@ -85,7 +92,15 @@ internal sealed class PlacementAgent
     {
         Peers.Update(input.Peers ?? [], input.Now);
         _joinDeadline = input.Peers is null ? _joinDeadline ?? input.Now + MaxJoinWait : input.Now;
-        Report = Report with { Offer = Stored.Offer, Placement = Stored.Placement, Hosts = _clock.Update(input.Hosts, input.Now) };
+        if (ChooseOwnDigest() is var digest && digest != Stored.Offer!.Digest)
+            Stored = Stored with { Offer = Stored.Offer with { Digest = digest } };
+        Report = Report with
+        {
+            Offer = Stored.Offer,
+            Placement = Stored.Placement,
+            Hosts = _clock.Update(input.Hosts, input.Now),
+            MayIgnoreDomain = !Library.Find(digest)!.HashesDomain,
+        };
         Missing = null;
         var leader = Peers.Present.Keys.Append(_self).Min(StringComparer.Ordinal)!;
         ImmutableArray<string> followers = [];
@@ -104,20 +119,29 @@ internal sealed class PlacementAgent
             IsEnforced = isEnforced,
             Followers = followers,
         };
-        Library.Retain(Stored.Offer?.Digest, Stored.Placement?.Rules.Digest);
+        Library.Retain(_ownDigest, _digestWithDomain, Stored.Placement?.Rules.Digest);
     }
 
     /// <summary>Returns the placement that other rules would give once all nodes have them; null while there is none.</summary>
     /// <param name="nodes">The addresses of the members, which become the hosts if the rules turn <c>to-nodes</c> on.</param>
-    public PlacementOrder? Predict(MailboxRules rules, IEnumerable<string> nodes)
+    public PlacementOrder? Predict(MailboxSettings next, IEnumerable<string> nodes)
     {
         if (Order?.Placement is not { } last)
             return null;
+        var rules = Order.Rules.HashesDomain ? next.RulesWithDomain ?? next.Rules : next.Rules;
         var view = Order.Rules.Hosts.IsEmpty
             ? Report.Hosts
             : [.. nodes.Select(node => new HostView(node, HostHealth.Up, IsDrained: false))];
         var hosts = PlacementRules.ChooseHosts(last, rules, views: rules.Hosts.IsEmpty ? [view] : []);
         return new PlacementOrder(rules, last with { Hosts = hosts }, IsSettled: false);
+    }
+
+    // Another hash moves most users, so only an operator may take the domain out of it. Following the others is no change of settings.
+    private string ChooseOwnDigest()
+    {
+        var hasDomain = Stored.Rules is { HashesDomain: true }
+            || Peers.Present.Values.Any(peer => peer is { Offer: not null, MayIgnoreDomain: false });
+        return hasDomain ? _digestWithDomain ?? _ownDigest : _ownDigest;
     }
 
     // A leader that has not considered this node may have been cut off, with a placement that it is about to give up.

@@ -10,6 +10,9 @@ namespace HaActors.Actors.Mailboxes;
 /// <summary>Describes the placement of mail users for operators. Pure.</summary>
 internal static class PlacementTexts
 {
+    /// <summary>The subject of the only problem that planned work does not cause for a moment.</summary>
+    public const string HashSubject = "hash";
+
     public static string Describe(MailboxPlacement placement) =>
         string.Join(", ", placement.Hosts.Select(host => $"{host.Name} {DescribeState(host)}")) + $"; settings of {placement.Rules.Node}";
 
@@ -28,6 +31,7 @@ internal static class PlacementTexts
         {
             UserRoute.Server when !isDown => "accepted",
             UserRoute.Wait => "waiting",
+            UserRoute.Held => users.IsSettled ? "held" : "closing",
             _ => "refused",
         };
         var key = Encoding.UTF8.GetString(UserName.Normalize(bytes, locator.Rules, new byte[UserName.MaxKeyLength]));
@@ -37,7 +41,7 @@ internal static class PlacementTexts
         return new MailboxMessages.UserRow(key, place.Host?.Name ?? "", logins, reason);
     }
 
-    /// <summary>Returns the texts of the problems by subject. Planned work causes each of them for a moment.</summary>
+    /// <summary>Returns the texts of the problems by subject.</summary>
     public static Dictionary<string, string> FindProblems(PlacementAgent agent, string self)
     {
         Dictionary<string, string> problems = [];
@@ -57,6 +61,12 @@ internal static class PlacementTexts
 
         if (order is null)
             return problems;
+        if (agent.InheritsDomain)
+        {
+            problems[HashSubject] = "The hash of mail users includes the domain, so alice and alice@example.com can be on two servers. "
+                + "Write ha.mailboxes.hash-domain = off to join them, which moves most users once, or on if they are different users.";
+        }
+
         if (order.Placement.Rules.Digest != agent.Report.Offer?.Digest)
         {
             problems["settings"] = $"The nodes disagree on ha.mailboxes, its map or the mail servers. {self} follows the newer settings of "
@@ -64,7 +74,7 @@ internal static class PlacementTexts
         }
 
         var unknown = order.Rules.MapHosts.Append(order.Rules.DefaultServer)
-            .Where(host => host.Length > 0 && order.Placement.FindHost(host) is null).Distinct().ToList();
+            .Where(host => host is not ("" or MailboxRules.Hold) && order.Placement.FindHost(host) is null).Distinct().ToList();
         if (unknown.Count > 0)
             problems["hosts"] = $"ha.mailboxes sends users to {NameList.Format(unknown)}, which is not a mail server on every node.";
         return problems;
@@ -79,6 +89,8 @@ internal static class PlacementTexts
             PlaceReason.DefaultServer => "default-server",
             _ => "the hash of the name",
         };
+        if (place.IsHeld)
+            return $"{source} is a hold";
         if (place.Host is { IsDrained: false, IsFailed: false } host && host.Name == place.Home)
             return source;
 

@@ -39,6 +39,9 @@ public sealed record MailboxReport(RulesOffer? Offer, MailboxPlacement? Placemen
     /// <summary>From the deciding node: the other nodes whose reports it has considered.</summary>
     public ImmutableArray<string> Followers { get; init; } = [];
 
+    /// <summary>False if its own rules hash the domain, and from a node of release 0.12.</summary>
+    public bool MayIgnoreDomain { get; init; }
+
     /// <summary>The sessions that the process has closed as misplaced.</summary>
     public long Closed { get; init; }
 
@@ -53,7 +56,7 @@ public sealed record MailboxReport(RulesOffer? Offer, MailboxPlacement? Placemen
     public bool Equals(MailboxReport? other) =>
         other is not null
         && (Offer, Placement, Closed) == (other.Offer, other.Placement, other.Closed)
-        && (IsServing, IsEnforced) == (other.IsServing, other.IsEnforced)
+        && (IsServing, IsEnforced, MayIgnoreDomain) == (other.IsServing, other.IsEnforced, other.MayIgnoreDomain)
         && Hosts.SequenceEqual(other.Hosts)
         && Followers.SequenceEqual(other.Followers);
 

@@ -24,10 +24,16 @@ internal static partial class MailboxReader
         var backends = settings.Backends.Where(backend => backend.Balance == BalanceAlgorithm.User)
             .OrderBy(backend => backend.Name, StringComparer.Ordinal).ToList();
         var hosts = new HostNames(backends.FirstOrDefault());
+        var delivering = settings.Frontends.Where(IsLmtp).Select(frontend => frontend.Backend).ToList();
         var rules = ReadRules(section, hosts, isUsed: backends.Count > 0);
-        var checkedBy = ReadCheckedBy(section, backends);
-        var socketMap = SocketMapReader.Read(section.GetSection("socketmap"), checkedBy, settings);
-        section.RejectUnknownKeys();
+        var hashesDomain = ReadHashDomain(section, rules);
+        var map = new UserMapReader(rules, hosts) { NeedsDomains = delivering.Count > 0 && hashesDomain == true };
+        if (section.GetScalar("map") is { Text.Length: > 0 } file)
+            map.Read(section.Reading, file);
+        var checkedBy = ReadCheckedBy(section, [.. backends.Select(backend => backend.Name).OrderBy(delivering.Contains)]);
+        var delimiters = section.GetMatchingText("recipient-delimiter", Delimiters(), "must be punctuation marks other than @, or empty");
+        section.RejectUnknownKeys(except: SocketMapRemoval.Key);
+        SocketMapRemoval.Report(section, hosts);
         if (backends.Count == 0)
         {
             if (ha.FindOwn("mailboxes") is ConfigObject { Fields.IsEmpty: false } unused)
@@ -38,15 +44,34 @@ internal static partial class MailboxReader
         section.Reading.Warnings.UnionWith(FindBypasses(settings, backends[0]));
         return settings with
         {
-            Mailboxes = new MailboxSettings(rules, [.. backends.Select(backend => backend.Name)], checkedBy),
+            Mailboxes = new MailboxSettings(map.GetRules(hashesDomain != true), [.. backends.Select(backend => backend.Name)], checkedBy)
+            {
+                RulesWithDomain = hashesDomain is null ? map.GetRules(ignoresDomain: false) : null,
+            },
             Backends = [.. settings.Backends.Select(each => each.Balance == BalanceAlgorithm.User ? WithoutDiversions(each) : each)],
-            Frontends = socketMap is null ? settings.Frontends : settings.Frontends.Add(socketMap),
+            Frontends = [.. settings.Frontends.Select(each => IsLmtp(each) ? WithDelimiters(each, delimiters) : each)],
         };
+    }
+
+    private static bool IsLmtp(FrontendSettings frontend) => frontend.Login is { Protocol: LoginProtocol.Lmtp };
+
+    private static FrontendSettings WithDelimiters(FrontendSettings frontend, string delimiters) =>
+        frontend with { Login = frontend.Login! with { RecipientDelimiters = delimiters } };
+
+    /// <summary>Returns null if the operator has not chosen. With local storage, the domain always counts.</summary>
+    private static bool? ReadHashDomain(Section section, MailboxRules rules)
+    {
+        var written = section.Find("hash-domain");
+        if (rules.Storage == MailStorage.Shared)
+            return written is null ? null : section.GetBool("hash-domain");
+        if (written is not null)
+            section.Reading.Fail(written, "needs storage = shared; with local storage, only the map places users");
+        return true;
     }
 
     private static IEnumerable<string> FindBypasses(NodeConfiguration settings, BackendSettings routed) =>
         from frontend in settings.Frontends
-        where frontend is { ServiceProtocol: "imap" or "imaps" or "pop3" or "pop3s", Disabled: false }
+        where frontend is { ServiceProtocol: "imap" or "imaps" or "pop3" or "pop3s" or "lmtp", Disabled: false }
         join backend in settings.Backends on frontend.Backend equals backend.Name
         where backend.Balance != BalanceAlgorithm.User
         where (backend.Discovery, routed.Discovery) is (NodeDiscovery, NodeDiscovery)
@@ -67,13 +92,12 @@ internal static partial class MailboxReader
             section.Reading.Fail($"{section.Path}.storage", null, StorageRule, section.Source);
         var storage = hasStorage ? section.GetChoice("storage", Storages) : MailStorage.Shared;
         var isStorageValid = section.Find("storage") is ConfigScalar written && Storages.ContainsKey(written.Text);
-        var rules = new MailboxRules(storage, hosts.Configured)
+        return new MailboxRules(storage, hosts.Configured)
         {
             DefaultDomain = ReadDomain(section),
             MasterSeparator = section.GetMatchingText("master-separator", Separator(), "must be one punctuation mark, except @ . - and _"),
             DefaultServer = ReadDefaultServer(section, hosts, isUsed && isStorageValid ? storage : null),
         };
-        return section.GetScalar("map") is { Text.Length: > 0 } file ? UserMapReader.Read(section.Reading, file, rules, hosts) : rules;
     }
 
     private static string ReadDomain(Section section)
@@ -113,9 +137,8 @@ internal static partial class MailboxReader
         return host ?? "";
     }
 
-    private static string ReadCheckedBy(Section section, List<BackendSettings> backends)
+    private static string ReadCheckedBy(Section section, ImmutableArray<string> names)
     {
-        var names = backends.Select(backend => backend.Name).ToImmutableArray();
         if (section.GetScalar("checked-by") is not { Text.Length: > 0 } name)
             return names.FirstOrDefault("");
         if (!names.IsEmpty && !names.Contains(name.Text))
@@ -125,4 +148,7 @@ internal static partial class MailboxReader
 
     [GeneratedRegex(@"^[!-~-[a-zA-Z0-9@._-]]?\z")]
     private static partial Regex Separator();
+
+    [GeneratedRegex(@"^[!-~-[a-zA-Z0-9@]]*\z")]
+    private static partial Regex Delimiters();
 }

@@ -6,7 +6,7 @@ using HaActors.Net.Model;
 
 namespace HaActors.Config.Mailboxes;
 
-/// <summary>Reads the file of <c>ha.mailboxes.map</c>. Each line is <c>USER HOST</c> or <c>@DOMAIN HOST</c>.</summary>
+/// <summary>Reads the file of <c>ha.mailboxes.map</c>. Each line has a user or <c>@DOMAIN</c>, and a host or <c>hold</c>.</summary>
 internal sealed class UserMapReader(MailboxRules rules, HostNames hosts)
 {
     // A wrong file must not produce one error per line.
@@ -16,41 +16,46 @@ internal sealed class UserMapReader(MailboxRules rules, HostNames hosts)
     private const string MergeAdvice = "; if your file lacks one of these lines, config fetch gets the cluster's version";
 
     private readonly Dictionary<ulong, string> _entries = [];
+    private readonly Dictionary<ulong, string> _names = [];
     private readonly Dictionary<ulong, int> _lineNumbers = [];
     private readonly Dictionary<string, string?> _hostsByText = [];
 
-    /// <summary>Returns the rules with the map.</summary>
-    public static MailboxRules Read(ConfigReadContext reading, ConfigScalar file, MailboxRules rules, HostNames hosts)
+    /// <summary>True if a line for a user without a domain would apply to logins, but never to the recipients of mail.</summary>
+    public bool NeedsDomains { get; init; }
+
+    public void Read(ConfigReadContext reading, ConfigScalar file)
     {
         if (!file.Text.StartsWith('/'))
         {
             reading.Fail(file, "must be an absolute path");
-            return rules;
+            return;
         }
 
         reading.RecordFile(file.Path, file.Text);
-        var reader = new UserMapReader(rules, hosts);
         var errors = 0;
         foreach (var line in reading.ReadFile(file, name => InputFile.ReadLines(name)) ?? [])
         {
-            if (reader.TryAdd(line) is { } rule && ++errors <= MaxErrors)
+            if (TryAdd(line) is { } rule && ++errors <= MaxErrors)
                 reading.Fail(file.Path, line.Text, rule, $"{file.Text}:{line.Number}");
         }
 
-        if (reader._entries.Count <= UserMap.MaxEntries && reader._entries.Values.Distinct().Count() <= MailboxRules.MaxHosts)
-            return rules.WithMap(reader._entries);
-        reading.Fail(file, $"must have at most {UserMap.MaxEntries} entries and {MailboxRules.MaxHosts} hosts; use @DOMAIN");
-        return rules;
+        if (_entries.Count > UserMap.MaxEntries || _entries.Values.Except([MailboxRules.Hold]).Count() > MailboxRules.MaxHosts)
+            reading.Fail(file, $"must have at most {UserMap.MaxEntries} entries and {MailboxRules.MaxHosts} hosts; use @DOMAIN");
     }
+
+    /// <summary>Returns the rules with the map.</summary>
+    public MailboxRules GetRules(bool ignoresDomain) => ignoresDomain
+        ? (rules with { IgnoresDomain = true }).WithMap(_entries.UnionBy(_names, entry => entry.Key).ToDictionary())
+        : rules.WithMap(_entries);
 
     /// <summary>Returns the rule that the line breaks, or null.</summary>
     private string? TryAdd(FileLine line)
     {
         var words = line.Text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries).TakeWhile(word => word[0] != '#').ToArray();
         if (words is not [var user, var text] || user == "@")
-            return "must be \"USER HOST\" or \"@DOMAIN HOST\"";
+            return "must be \"USER HOST\", \"@DOMAIN HOST\" or \"USER hold\"";
         if (!_hostsByText.TryGetValue(text, out var host))
-            _hostsByText[text] = host = hosts.Find(text);
+            _hostsByText[text] = host = text == MailboxRules.Hold ? text : hosts.Find(text);
         if (host is null)
             return $"its second word {hosts.Rule}";
         if (user.Contains('*') || (rules.MasterSeparator.Length > 0 && user.Contains(rules.MasterSeparator[0])))
@@ -59,7 +64,15 @@ internal sealed class UserMapReader(MailboxRules rules, HostNames hosts)
         if (name.Length > UserName.MaxLength)
             return $"must have a name of at most {UserName.MaxLength} bytes";
 
-        var hash = UserMap.Hash(UserName.Normalize(name, rules, stackalloc byte[UserName.MaxKeyLength]));
+        var key = UserName.Normalize(name, rules, stackalloc byte[UserName.MaxKeyLength]);
+        if (NeedsDomains && UserName.DomainOf(key).IsEmpty)
+            return "must have a domain, because recipients of mail have one; add it, or set ha.mailboxes.default-domain";
+
+        // The first line for a name counts for its other domains, unless another line holds that name.
+        var ofName = UserMap.Hash(UserName.WithAnyDomain(key, stackalloc byte[UserName.MaxKeyLength]));
+        if (user[0] != '@' && (host == MailboxRules.Hold || !_names.ContainsKey(ofName)))
+            _names[ofName] = host;
+        var hash = UserMap.Hash(key);
         if (_entries.TryAdd(hash, host))
             _lineNumbers[hash] = line.Number;
         return _entries[hash] == host ? null : $"must not contradict line {_lineNumbers[hash]}, which names {_entries[hash]}{MergeAdvice}";

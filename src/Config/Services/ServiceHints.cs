@@ -49,7 +49,7 @@ internal static class ServiceHints
                 yield return $"ha.services.{service.Name}: MySQL blocks a host whose checks only connect; set protocol = mysql";
         }
 
-        foreach (var warning in UdpWarnings.Find(settings).Concat(LoginWarnings.Find(settings)))
+        foreach (var warning in UdpWarnings.Find(settings))
             yield return warning;
     }
 

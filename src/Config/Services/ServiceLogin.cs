@@ -2,7 +2,7 @@ using HaActors.Config.Syntax;
 
 namespace HaActors.Config.Services;
 
-/// <summary>The parts of a service that concern the login of IMAP and POP3, which the node reads with <c>balance = user</c>.</summary>
+/// <summary>The parts of a service that concern the names of mail users, which the node reads with <c>balance = user</c>.</summary>
 /// <param name="block">The service's entry.</param>
 /// <param name="certificate">The key that gives the node a certificate, or null.</param>
 internal sealed class ServiceLogin(ConfigObject block, ConfigReadContext reading, ConfigValue? certificate)
@@ -20,8 +20,8 @@ internal sealed class ServiceLogin(ConfigObject block, ConfigReadContext reading
         if (protocol.Inner is not null && certificate is null)
             reading.Fail(WrittenProtocol, "needs certificate or acme.names with balance = user, because the node reads the login");
         var usesStartTls = protocol.Inner is null && certificate is not null;
-        if (usesStartTls)
-            RejectImplicitTls(name, protocol.FindEncrypted()!, ports);
+        if (usesStartTls && protocol.FindEncrypted() is { } encrypted)
+            RejectImplicitTls(name, encrypted, ports);
         var login = written is null ? new BlockBuilder(block) : BlockBuilder.From(written);
         return login.Set("protocol", BlockBuilder.Derive(WrittenProtocol, protocol.Check))
             .Set("starttls", usesStartTls ? "on" : "off").Build();

@@ -12,6 +12,7 @@ internal sealed record ServiceProtocol(string Name, int Port, string Check, stri
     [
         new("tcp", 0, "tcp", "8h"),
         new("smtp", 25, "smtp", "15m"),
+        new("lmtp", 24, "lmtp", "15m"),
         .. WithTls(new("submission", 587, "smtp", "15m"), 465),
         .. WithTls(new("imap", 143, "imap", "35m"), 993),
         .. WithTls(new("pop3", 110, "pop3", "15m"), 995),
@@ -34,7 +35,7 @@ internal sealed record ServiceProtocol(string Name, int Port, string Check, stri
 
     public bool IsDatabase => Check is "postgresql" or "mysql" or "redis";
 
-    public bool IsMail => Check is "smtp" or "imap" or "pop3";
+    public bool IsMail => Check is "smtp" or "lmtp" or "imap" or "pop3";
 
     /// <summary>The protocol for clients if the node ends TLS. Null if the clients can only negotiate TLS with the server.</summary>
     public ServiceProtocol? FindEncrypted() => Port == 0 || Inner is not null ? this : Array.Find(All, other => other.Inner == this);

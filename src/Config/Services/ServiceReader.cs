@@ -73,10 +73,13 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
 
         var login = new ServiceLogin(block, Reading, Certificate);
         var frontend = CreateFrontend(name, protocol, listen);
+        var isLmtp = protocol.Name == "lmtp";
         if (ReadsLogin(name, protocol))
-            frontend.Set("login", login.CreateBlock(name, protocol, ports, Inherit("login")));
-        else
+            frontend.Set("login", login.CreateBlock(name, protocol, ports, isLmtp ? null : Inherit("login")));
+        if (isLmtp || !ReadsLogin(name, protocol))
             login.RejectUnusedKeys();
+        if (isLmtp && _section.GetList("allow").IsEmpty)
+            Reading.Fail(block, "needs allow = [\"ADDRESS\"] with the machines that run Postfix, because LMTP has no login");
         return new Service(name, ReadBackendName(name), protocol, frontend.Build(), backend)
         {
             DualStackPorts = [.. listen.Where(item => ToBind(item) != item).SelectMany(PortsOf)],
@@ -97,7 +100,7 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         (ha.Find(["backends", ReadBackendName(name), "balance"]) ?? block.Find("balance") ?? Inherit("backend")?.Find("balance"))
             is ConfigScalar { Text: "user" };
 
-    private bool ReadsLogin(string name, ServiceProtocol protocol) => protocol.Check is "imap" or "pop3" && RoutesByUser(name);
+    private bool ReadsLogin(string name, ServiceProtocol protocol) => protocol.Check is "imap" or "pop3" or "lmtp" && RoutesByUser(name);
 
     private bool HasServerPorts()
     {
@@ -256,7 +259,9 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
             SetDefault(backend, "backend-defaults", "balance", "source");
         if (_section.GetDuration("timeout", TimeSpan.Zero, TimeSpan.FromHours(24)) > TimeSpan.Zero)
             backend.Set("timeout-tunnel", _section.Find("timeout"));
-        if (_section.Find("proxy-protocol") is { } written && !ReferenceConf.IsDefault(written))
+        // LMTP ports rarely expect the header, because the message itself has the sender's address.
+        var proxyProtocol = protocol.Name == "lmtp" ? block.Find("proxy-protocol") : _section.Find("proxy-protocol");
+        if (proxyProtocol is { } written && !ReferenceConf.IsDefault(written))
         {
             var header = Certificate is null ? "v2" : "v2-ssl";
             var server = new BlockBuilder(written).Set("send-proxy", _section.GetBool("proxy-protocol") ? header : "none");

@@ -10,6 +10,7 @@ internal static class LoginReader
         None,
         Imap,
         Pop3,
+        Lmtp,
     }
 
     private static readonly Dictionary<string, Choice> Protocols = new()
@@ -17,13 +18,20 @@ internal static class LoginReader
         ["none"] = Choice.None,
         ["imap"] = Choice.Imap,
         ["pop3"] = Choice.Pop3,
+        ["lmtp"] = Choice.Lmtp,
     };
 
     /// <summary>Returns null if the frontend reads no login.</summary>
     public static LoginSettings? Read(Section section)
     {
         var protocol = section.GetChoice("protocol", Protocols);
-        var settings = new LoginSettings(protocol == Choice.Imap ? LoginProtocol.Imap : LoginProtocol.Pop3)
+        var known = protocol switch
+        {
+            Choice.Imap => LoginProtocol.Imap,
+            Choice.Pop3 => LoginProtocol.Pop3,
+            _ => LoginProtocol.Lmtp,
+        };
+        var settings = new LoginSettings(known)
         {
             UsesStartTls = section.GetBool("starttls"),
             AllowsPlaintext = section.GetBool("allow-plaintext"),

@@ -77,8 +77,7 @@ internal sealed class BindValidator(ConfigValidationContext context)
             context.Fail(path, value, $"{other.Endpoint} is already used by {other.Path}");
     }
 
-    private static string PathOf(FrontendSettings frontend) =>
-        frontend.SocketMap is null ? $"ha.frontends.{frontend.Name}.bind" : "ha.mailboxes.socketmap.listen";
+    private static string PathOf(FrontendSettings frontend) => $"ha.frontends.{frontend.Name}.bind";
 
     private static string Format(IPEndPoint bind) => bind.Address.Equals(IPAddress.Any) ? $"*:{bind.Port}" : bind.ToString();
 }

@@ -10,7 +10,7 @@ internal sealed class LoginValidator(ConfigValidationContext context)
     public void Validate()
     {
         var byUser = context.Services.Backends.Where(each => each.Balance == BalanceAlgorithm.User).Select(each => each.Name).ToHashSet();
-        foreach (var frontend in context.Services.Frontends.Where(each => each.SocketMap is null))
+        foreach (var frontend in context.Services.Frontends)
         {
             var path = $"ha.frontends.{frontend.Name}";
             if (frontend.Login is { } login)
@@ -26,15 +26,15 @@ internal sealed class LoginValidator(ConfigValidationContext context)
             foreach (var backend in byUser.Count == 0 ? [] : frontend.ServedBackends().Where(byUser.Contains).Distinct())
             {
                 context.FailAtOrigin($"ha.backends.{backend}.balance", "user",
-                    $"needs the user's name, which {frontend.Name} does not read. Use a service with protocol = imap, imaps, pop3 or "
-                    + "pop3s, or set login.protocol in the frontend");
+                    $"needs the user's name, which {frontend.Name} does not read. Use a service with protocol = imap, imaps, pop3, "
+                    + "pop3s or lmtp, or set login.protocol in the frontend");
             }
         }
     }
 
     private void ValidateLogin(FrontendSettings frontend, LoginSettings login, string path, bool balancesByUser)
     {
-        var protocol = login.Protocol == LoginProtocol.Imap ? "imap" : "pop3";
+        var protocol = $"{login.Protocol}".ToLowerInvariant();
         if (frontend.Http is not null || frontend.Kernel is not null)
         {
             context.Fail($"{path}.login.protocol", protocol, "needs mode = tcp");
@@ -46,7 +46,9 @@ internal sealed class LoginValidator(ConfigValidationContext context)
         // A certificate that could not be read has its own error, as has one that a service's protocol needs.
         var hasTls = frontend.Tls is not null || context.HasItems($"{path}.tls.certificates")
             || frontend.ServiceProtocol is "imaps" or "pop3s";
-        if (!hasTls && !login.AllowsPlaintext)
+        if (login.Protocol == LoginProtocol.Lmtp)
+            ValidateDelivery(frontend, path, startsWithTls: hasTls && !login.UsesStartTls);
+        if (!hasTls && !login.AllowsPlaintext && login.Protocol != LoginProtocol.Lmtp)
         {
             context.FailAtOrigin($"{path}.login.protocol", protocol,
                 "the node reads the login, so it needs a certificate or acme.names. For passwords without TLS, set login.allow-plaintext");
@@ -65,6 +67,19 @@ internal sealed class LoginValidator(ConfigValidationContext context)
             context.Fail($"{path}.connection-rules", "use-backend", $"{greetsFirst}: the user's name selects the server");
         if (frontend.ConnectionRules.Any(rule => TestsFirstBytes(rule.When, startsWithTls: hasTls && !login.UsesStartTls)))
             context.Fail($"{path}.connection-rules", "…", $"{greetsFirst}: a rule tests data that clients send only after the greeting");
+    }
+
+    private void ValidateDelivery(FrontendSettings frontend, string path, bool startsWithTls)
+    {
+        const string rule = "cannot be combined with LMTP and balance = user";
+        if (startsWithTls)
+            context.Fail($"{path}.login.starttls", "off", "must be on for LMTP with a certificate");
+        if (frontend.AcceptProxy)
+            context.Fail($"{path}.accept-proxy", "true", rule);
+        if (frontend.GreetingDelay > TimeSpan.Zero)
+            context.Fail($"{path}.greeting-delay", context.TextOf($"{path}.greeting-delay"), rule);
+        if (frontend.ServiceProtocol is null && !frontend.ConnectionRules.Any(each => each.Action is HttpAction.Reject))
+            context.Fail($"{path}.login.protocol", "lmtp", "has no login, so connection-rules needs \"reject unless { src NETWORK }\"");
     }
 
     private static bool TestsFirstBytes(HttpCondition? condition, bool startsWithTls)

@@ -115,13 +115,14 @@ internal sealed class ActorSystemHost
     /// <exception cref="RejoiningException">The actor system ended before the guardian had accepted them.</exception>
     public async Task<GuardianMessages.Reconfigured> ReconfigureAsync(NodeConfiguration next, ProgressWait progress)
     {
+        var former = _active.Current.Mailboxes?.Rules;
         var moves = await MoveWatch.StartAsync(next, query => _guardian.Ask<MailboxMessages.Progress>(query, ProgressTimeout));
         using var abandon = new CancellationTokenSource();
         var reply = _guardian.Ask<GuardianMessages.Reconfigured>(
             new GuardianMessages.Reconfigure(next), Timeout.InfiniteTimeSpan, abandon.Token);
         await progress.WaitAsync(Task.WhenAny(reply, Terminated), ReconfigureTimeout);
         if (reply.IsCompletedSuccessfully)
-            return moves is null ? await reply : await reply with { Moves = await moves.FinishAsync() };
+            return moves is null ? await reply : await moves.FinishAsync(await reply, former, next.Mailboxes!.Rules);
 
         _guardian.Tell(new GuardianMessages.ReloadAbandoned());
         await abandon.CancelAsync();

@@ -59,6 +59,9 @@ internal sealed class ChangesSince012(ConfigResult read) : ReleaseChanges("0.12"
 
     private Change[] ListMailChanges() =>
     [
+        new(Services.Mailboxes?.RulesWithDomain is null ? [] : ["ha.mailboxes"],
+            "the hash of mail users keeps the domain, and the status warns. Once all nodes run 0.13, write ha.mailboxes.hash-domain = off, "
+            + "or on if equal names in different domains are different users"),
     ];
 
     private Change[] ListSiteChanges() =>

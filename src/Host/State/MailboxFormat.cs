@@ -12,28 +12,40 @@ internal sealed class MailboxFormat : StateFormat<StoredMailboxes>
 
     public override string Content => "moves of mail users";
 
-    public override byte[] Encode(StoredMailboxes value) => JsonSerializer.SerializeToUtf8Bytes(
-        new MailboxFile(Version, value.Offer, value.Placement, value.Rules is null ? null : RulesCodec.Encode(value.Rules)),
-        MailboxJson.Default.MailboxFile);
+    public override byte[] Encode(StoredMailboxes value)
+    {
+        var rules = value.Rules is null ? null : RulesCodec.Encode(value.Rules);
+        // Release 0.12 cannot decode rules that ignore the domain. It finds no placement in the file, and makes a new one.
+        var file = value.Rules is { IgnoresDomain: true }
+            ? new MailboxFile(Version, value.Offer, null, null) { ByName = new(value.Placement, rules) }
+            : new MailboxFile(Version, value.Offer, value.Placement, rules);
+        return JsonSerializer.SerializeToUtf8Bytes(file, MailboxJson.Default.MailboxFile);
+    }
 
     public override StoredMailboxes Decode(byte[] bytes)
     {
         var file = JsonSerializer.Deserialize(bytes, MailboxJson.Default.MailboxFile);
         RequireVersion(file?.Version, Version);
-        if (file!.Offer?.IsValid() == false || file.Placement?.IsValid() == false)
+        var (placement, encoded) = file!.ByName ?? new(file.Placement, file.Rules);
+        if (file.Offer?.IsValid() == false || placement?.IsValid() == false)
             throw new InvalidDataException("the placement is invalid");
-        if (file.Placement is null)
+        if (placement is null)
             return new StoredMailboxes(file.Offer, null, null);
-        var encoded = file.Rules ?? [];
-        return RulesCodec.Digest(encoded) == file.Placement.Rules.Digest && RulesCodec.Decode(encoded) is { } rules
-            ? new StoredMailboxes(file.Offer, file.Placement, rules)
+        return encoded is not null && RulesCodec.Digest(encoded) == placement.Rules.Digest && RulesCodec.Decode(encoded) is { } rules
+            ? new StoredMailboxes(file.Offer, placement, rules)
             : throw new InvalidDataException("the rules are damaged");
     }
 
     public override bool NeedsFile(StoredMailboxes value) => value.Offer is not null;
 }
 
-internal sealed record MailboxFile(int Version, RulesOffer? Offer, MailboxPlacement? Placement, byte[]? Rules);
+internal sealed record MailboxFile(int Version, RulesOffer? Offer, MailboxPlacement? Placement, byte[]? Rules)
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public StoredPlacement? ByName { get; init; }
+}
+
+internal sealed record StoredPlacement(MailboxPlacement? Placement, byte[]? Rules);
 
 [JsonSourceGenerationOptions(
     RespectRequiredConstructorParameters = true, RespectNullableAnnotations = true, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]

@@ -1,4 +1,5 @@
 using HaActors.Config;
+using HaActors.Config.Mailboxes;
 using HaActors.Net.Status;
 using Microsoft.Extensions.Logging;
 
@@ -33,7 +34,11 @@ internal sealed partial class UndecidedSettings(StateFile<IReadOnlyCollection<st
             LogUndecided(logger, $"{setting}");
             // The value and the rule may quote the file, which not every reader of the status may see.
             var text = $"{setting.Path} needs a decision; haactors check prints the line to write";
-            problems.Raise(ProblemKind.Undecided, setting.Path, text);
+            // The only such setting that has lost its meaning.
+            if (setting.Path == SocketMapRemoval.Path)
+                problems.Raise(ProblemKind.Undecided, setting.Path, SocketMapRemoval.Problem, ProblemSeverity.Bad);
+            else
+                problems.Raise(ProblemKind.Undecided, setting.Path, text);
         }
 
         _reported = keys;
@@ -43,6 +48,6 @@ internal sealed partial class UndecidedSettings(StateFile<IReadOnlyCollection<st
         _ = file?.SaveAsync(keys);
     }
 
-    [LoggerMessage(LogLevel.Warning, "this setting keeps its earlier meaning, but blocks reloads and upgrades: {Error}")]
+    [LoggerMessage(LogLevel.Warning, "this setting blocks reloads and upgrades until you decide: {Error}")]
     private static partial void LogUndecided(ILogger logger, string error);
 }

@@ -9,6 +9,8 @@ namespace HaActors.Host.Worker;
 /// <summary>Gives the placement of mail users to all workers, because old ones have sessions too. Used by the control thread.</summary>
 internal sealed class PlacementState(WorkerSet workers)
 {
+    public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+
     private PlacementOrder? _order;
 
     /// <inheritdoc cref="IDataPlane.SetPlacementAsync"/>
@@ -20,7 +22,11 @@ internal sealed class PlacementState(WorkerSet workers)
 
     /// <inheritdoc cref="IDataPlane.CountMisplacedAsync"/>
     public Task<int> CountAsync(PlacementOrder order) =>
-        SumAsync(worker => worker.CallOr(0, new WorkerRequest.CountMisplaced(order)));
+        SumAsync(worker => worker.CallOr(0, new WorkerRequest.CountMisplaced(Adapt(order, worker)!)));
+
+    /// <summary>Counts the deliveries that a move waits for.</summary>
+    public Task<int> CountMovedDeliveriesAsync() =>
+        SumAsync(worker => worker.DeliversMail ? worker.CallOr(0, new WorkerRequest.CountMovedDeliveries()) : 0);
 
     public void Replay(WorkerProcess worker)
     {
@@ -38,10 +44,12 @@ internal sealed class PlacementState(WorkerSet workers)
         }
     }
 
+    private static PlacementOrder? Adapt(PlacementOrder? order, WorkerProcess worker) => worker.DeliversMail ? order : order?.ForRelease012();
+
     // A worker that cannot close its misplaced sessions is ended, which closes them.
     private static int Send(WorkerProcess worker, PlacementOrder? order)
     {
-        var closed = worker.CallOr(-1, new WorkerRequest.SetPlacement(order));
+        var closed = worker.CallOr(-1, new WorkerRequest.SetPlacement(Adapt(order, worker)));
         if (closed < 0)
             worker.Kill("did not accept the placement of mail users");
         return Math.Max(closed, 0);

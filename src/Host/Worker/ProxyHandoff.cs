@@ -64,6 +64,9 @@ public sealed record HeldWorker(int Id, int Generation, bool IsRetired, int Outp
 
     /// <inheritdoc cref="WorkerProcess.Deadline"/>
     public long? Deadline { get; init; }
+
+    /// <summary>False for a worker of release 0.12, which knows neither LMTP, nor holds, nor the hash without the domain.</summary>
+    public bool DeliversMail { get; init; }
 }
 
 /// <summary>A running standby broker, and the socket whose end stops it.</summary>

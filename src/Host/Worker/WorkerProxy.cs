@@ -189,7 +189,13 @@ public sealed class WorkerProxy : IDataPlane, IListAccess
     public Task CloseIdleStreamsAsync() =>
         AskAllAsync(worker => worker.CallOr(false, new WorkerRequest.CloseIdleStreams()));
 
-    public Task<int> SetPlacementAsync(PlacementOrder? order) => _control.RunAsync(() => _proxy.Placement.SetAsync(order)).Unwrap();
+    public async Task<int> SetPlacementAsync(PlacementOrder? order)
+    {
+        var closed = await _control.RunAsync(() => _proxy.Placement.SetAsync(order)).Unwrap();
+        while (await _control.RunAsync(_proxy.Placement.CountMovedDeliveriesAsync).Unwrap() > 0)
+            await Task.Delay(PlacementState.PollInterval);
+        return closed;
+    }
 
     public Task<int> CountMisplacedAsync(PlacementOrder order) => _control.RunAsync(() => _proxy.Placement.CountAsync(order)).Unwrap();
 

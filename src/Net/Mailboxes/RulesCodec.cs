@@ -7,10 +7,11 @@ namespace HaActors.Net.Mailboxes;
 /// <summary>The bytes in which nodes exchange and store <see cref="MailboxRules"/>. Equal rules have equal bytes in all releases.</summary>
 public static class RulesCodec
 {
-    /// <summary>The largest map, and room for the names of all hosts.</summary>
-    public const int MaxLength = (UserMap.MaxEntries * UserMap.EntryLength) + (128 << 10);
+    /// <summary>The largest map, which has two entries for each line, and room for the names of all hosts.</summary>
+    public const int MaxLength = (2 * UserMap.MaxEntries * UserMap.EntryLength) + (128 << 10);
 
-    private const byte Format = 1;
+    // The formats differ only in this byte, which keeps release 0.12 from following rules that it would apply differently.
+    private const byte FormatWithDomain = 1, FormatWithoutDomain = 2;
     private const int MaxWeight = 256;
 
     public static string Digest(MailboxRules rules) => Digest(Encode(rules));
@@ -21,7 +22,7 @@ public static class RulesCodec
     {
         using var stream = new MemoryStream();
         using var writer = new BinaryWriter(stream);
-        writer.Write(Format);
+        writer.Write(rules.IgnoresDomain ? FormatWithoutDomain : FormatWithDomain);
         writer.Write((byte)rules.Storage);
         writer.Write(rules.DefaultDomain);
         writer.Write(rules.MasterSeparator);
@@ -46,10 +47,12 @@ public static class RulesCodec
         using var reader = new BinaryReader(new MemoryStream(encoded));
         try
         {
-            if (reader.ReadByte() != Format)
+            var format = reader.ReadByte();
+            if (format is not (FormatWithDomain or FormatWithoutDomain))
                 return null;
             var rules = new MailboxRules((MailStorage)reader.ReadByte(), [])
             {
+                IgnoresDomain = format == FormatWithoutDomain,
                 DefaultDomain = reader.ReadString(),
                 MasterSeparator = reader.ReadString(),
                 DefaultServer = reader.ReadString(),
@@ -77,7 +80,7 @@ public static class RulesCodec
         && rules.MapHosts.Append(rules.DefaultDomain).Append(rules.DefaultServer).All(IsPlainName)
         && UserMap.IsValid(rules);
 
-    /// <summary>True for a text that is safe in a reply to Postfix and in a message, such as a host.</summary>
+    /// <summary>True for a text that is safe in a message, such as a host.</summary>
     public static bool IsPlainName(string name) =>
         name.Length <= UserName.MaxLength && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_' or ':');
 

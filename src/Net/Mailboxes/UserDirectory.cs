@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace HaActors.Net.Mailboxes;
 
-/// <summary>What happens to a login.</summary>
+/// <summary>What happens to a login or a recipient.</summary>
 public enum UserRoute
 {
     /// <summary>It goes to the user's server.</summary>
@@ -13,6 +13,9 @@ public enum UserRoute
 
     /// <summary>The user's server cannot be used, and no other may.</summary>
     Unavailable,
+
+    /// <summary>The map holds the user.</summary>
+    Held,
 }
 
 /// <summary>
@@ -38,6 +41,9 @@ public sealed class UserDirectory
     }
 
     public UserLocator? Current { get; }
+
+    /// <summary>True once all nodes have ended the sessions and deliveries that <see cref="Current"/> does not allow.</summary>
+    public bool IsSettled => _knowsPast && _earlier.IsEmpty;
 
     /// <param name="order">Null if routing by user is turned off.</param>
     public UserDirectory With(PlacementOrder? order)
@@ -65,8 +71,9 @@ public sealed class UserDirectory
             return UserRoute.Unavailable;
         if (!_knowsPast)
             return UserRoute.Wait;
-        if (Current!.Locate(name).Host is not { IsDrained: false } place)
-            return UserRoute.Unavailable;
+        var location = Current!.Locate(name);
+        if (location.Host is not { IsDrained: false } place)
+            return location.IsHeld ? UserRoute.Held : UserRoute.Unavailable;
 
         foreach (var earlier in _earlier)
         {

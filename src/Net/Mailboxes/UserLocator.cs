@@ -16,7 +16,10 @@ public enum PlaceReason
 /// <summary>Where a user belongs.</summary>
 /// <param name="Host">Null if the placement has no host for the user.</param>
 /// <param name="Home">The host that the user has while all are in service. With shared storage it may differ from <c>Host</c>.</param>
-public readonly record struct UserPlace(MailHost? Host, string? Home, PlaceReason Reason);
+public readonly record struct UserPlace(MailHost? Host, string? Home, PlaceReason Reason)
+{
+    public bool IsHeld => Host is null && Home == MailboxRules.Hold;
+}
 
 /// <summary>
 /// Computes the host of a user under one placement. The map's entry for the user wins, then that for the domain. Other users go to the
@@ -38,10 +41,10 @@ public sealed class UserLocator(MailboxRules rules, MailboxPlacement placement)
         var key = UserName.Normalize(name, rules, stackalloc byte[UserName.MaxKeyLength]);
         var home = FindNamedHome(key, out var reason);
         var host = home is null ? null : placement.FindHost(home);
-        if (rules.Storage == MailStorage.Local || host is { IsOut: false })
+        if (rules.Storage == MailStorage.Local || host is { IsOut: false } || (host is null && home == MailboxRules.Hold))
             return new UserPlace(host, home, reason);
 
-        var hash = StableHash.Compute(key);
+        var hash = StableHash.Compute(rules.IgnoresDomain ? UserName.WithoutDomain(key) : key);
         host = FindHighestScore(hash, skipsOut: false);
         home ??= host?.Name;
         return new UserPlace(host is { IsOut: true } ? FindHighestScore(hash, skipsOut: true) : host, home, reason);
@@ -55,6 +58,9 @@ public sealed class UserLocator(MailboxRules rules, MailboxPlacement placement)
         reason = PlaceReason.MappedUser;
         if (UserMap.Find(rules, key) is { } ofUser)
             return ofUser;
+
+        if (rules.IgnoresDomain && UserMap.Find(rules, UserName.WithAnyDomain(key, stackalloc byte[UserName.MaxKeyLength])) is { } ofName)
+            return ofName;
 
         reason = PlaceReason.MappedDomain;
         if (UserName.DomainOf(key) is { IsEmpty: false } domain && UserMap.Find(rules, domain) is { } ofDomain)

@@ -6,11 +6,12 @@ namespace HaActors.Net.Mailboxes;
 
 /// <summary>
 /// The format of <see cref="MailboxRules.Map"/>: entries of 9 bytes in the order of their hashes. Each has the big-endian hash of a user's
-/// key or of <c>@DOMAIN</c>, and an index into <see cref="MailboxRules.MapHosts"/>. No name leaves the node that has read the file.
+/// key or of <c>@DOMAIN</c>, and an index into <see cref="MailboxRules.MapHosts"/>. Rules that ignore the domain also have
+/// <see cref="UserName.WithAnyDomain"/> for each user. No name leaves the node that has read the file.
 /// </summary>
 public static class UserMap
 {
-    /// <summary>Bounds what nodes exchange, store and send to their workers: 1.8 MB.</summary>
+    /// <summary>The lines of the file. Bounds what nodes exchange, store and send to their workers to 3.6 MB.</summary>
     public const int MaxEntries = 200_000;
 
     public const int EntryLength = sizeof(ulong) + 1;

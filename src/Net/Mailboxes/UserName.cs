@@ -37,6 +37,19 @@ public static class UserName
         return at < 0 ? default : key[at..];
     }
 
+    /// <summary>Returns what precedes the last <c>@</c>, or the whole key.</summary>
+    public static ReadOnlySpan<byte> WithoutDomain(ReadOnlySpan<byte> key) => key[..^DomainOf(key).Length];
+
+    /// <summary>Returns <c>NAME@*</c>, which no line of the map can have.</summary>
+    /// <param name="buffer">At least <see cref="MaxKeyLength"/> bytes. The result is a part of it.</param>
+    public static ReadOnlySpan<byte> WithAnyDomain(scoped ReadOnlySpan<byte> key, Span<byte> buffer)
+    {
+        var name = WithoutDomain(key);
+        name.CopyTo(buffer);
+        "@*"u8.CopyTo(buffer[name.Length..]);
+        return buffer[..(name.Length + 2)];
+    }
+
     /// <summary>Changes only ASCII letters.</summary>
     public static void CopyInLowerCase(ReadOnlySpan<byte> text, Span<byte> destination)
     {

@@ -1,10 +1,13 @@
 namespace HaActors.Net.Model;
 
-/// <summary>A protocol whose login the proxy can read.</summary>
+/// <summary>A protocol in which the proxy can read the name of a mail user.</summary>
 public enum LoginProtocol
 {
     Imap,
     Pop3,
+
+    /// <summary>Has no login. Each recipient selects a server.</summary>
+    Lmtp,
 }
 
 /// <summary>How a frontend reads the login of its clients, so that its backend can select the user's server.</summary>
@@ -18,4 +21,7 @@ public sealed record LoginSettings(LoginProtocol Protocol)
 
     /// <summary>True if the operator accepts that passwords reach the servers without verified TLS.</summary>
     public bool TrustsNetwork { get; init; }
+
+    /// <summary>For LMTP, the characters that begin the tag of an address.</summary>
+    public string RecipientDelimiters { get; init; } = "";
 }

@@ -5,7 +5,14 @@ namespace HaActors.Net.Model;
 /// <summary>The <c>ha.mailboxes</c> block, with the servers of the backends that have <c>balance = user</c>.</summary>
 /// <param name="Backends">Those backends. They all have the same hosts.</param>
 /// <param name="CheckedBy">The one whose health check decides for the hosts.</param>
-public sealed record MailboxSettings(MailboxRules Rules, ImmutableArray<string> Backends, string CheckedBy);
+public sealed record MailboxSettings(MailboxRules Rules, ImmutableArray<string> Backends, string CheckedBy)
+{
+    /// <summary>
+    /// The rules that replace <see cref="Rules"/> if the cluster's placement hashes the domain. Null if the operator has chosen the hash, or
+    /// with local storage.
+    /// </summary>
+    public MailboxRules? RulesWithDomain { get; init; }
+}
 
 /// <summary>Where the mailboxes are.</summary>
 public enum MailStorage
@@ -24,6 +31,12 @@ public sealed record MailboxRules(MailStorage Storage, ImmutableArray<MailHost> 
     /// <summary>The map stores a host in one byte, and a node's report lists all hosts.</summary>
     public const int MaxHosts = 128;
 
+    /// <summary>Stands in the map for the host of a held user. Release 0.12 takes it for a host that does not exist.</summary>
+    public const string Hold = "hold";
+
+    /// <summary>With shared storage: true if only the name before the <c>@</c> is hashed. Release 0.12 cannot read such rules.</summary>
+    public bool IgnoresDomain { get; init; }
+
     /// <summary>Appended to a name without <c>@</c>. In lower case; empty for none.</summary>
     public string DefaultDomain { get; init; } = "";
 
@@ -38,6 +51,9 @@ public sealed record MailboxRules(MailStorage Storage, ImmutableArray<MailHost> 
 
     /// <summary>The map file in the format of <c>UserMap</c>. Never modified.</summary>
     public byte[] Map { get; init; } = [];
+
+    /// <summary>True if the hash places users, and depends on their domain.</summary>
+    public bool HashesDomain => Storage == MailStorage.Shared && !IgnoresDomain;
 
     /// <summary>Rules for shared storage, with equal weights and no map.</summary>
     public static MailboxRules Shared(params string[] hosts) =>
@@ -57,13 +73,4 @@ public sealed record MailHost(string Name, int Weight)
 
     /// <summary>True if its users have moved to the other hosts.</summary>
     public bool IsOut { get; init; }
-}
-
-/// <summary>The <c>ha.mailboxes.socketmap</c> block, for the frontend that answers Postfix's lookups.</summary>
-/// <param name="Domains">In lower case and ordinal order.</param>
-/// <param name="Delimiters">The characters that begin the tag of an address.</param>
-public sealed record SocketMapSettings(ImmutableArray<string> Domains, string Delimiters, int LmtpPort)
-{
-    /// <summary>The name of that frontend.</summary>
-    public const string Frontend = "socketmap";
 }

@@ -72,16 +72,13 @@ public sealed record FrontendSettings(
     /// <summary>Set in mode kernel, where Linux forwards connections without the proxy; otherwise null.</summary>
     public KernelSettings? Kernel { get; init; }
 
-    /// <summary>Set if the frontend answers Postfix's lookups itself; otherwise null.</summary>
-    public SocketMapSettings? SocketMap { get; init; }
-
     /// <summary>All listen endpoints, formatted for display.</summary>
     public IEnumerable<string> Endpoints => [.. Binds.FormatRanges(), .. (Kernel?.UdpBinds ?? []).FormatRanges().Select(x => $"udp {x}")];
 
     /// <summary>Null if clients use no TLS, or TLS is passed through to the servers.</summary>
     public TlsBindSettings? Tls { get; init; }
 
-    /// <summary>Null unless the proxy reads the login of IMAP or POP3.</summary>
+    /// <summary>Null unless the proxy reads the login of IMAP or POP3, or the recipients of LMTP.</summary>
     public LoginSettings? Login { get; init; }
 
     /// <summary>Also serves HTTP/3, on the UDP ports of <see cref="Binds"/>. Only in mode http with TLS.</summary>

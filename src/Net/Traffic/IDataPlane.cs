@@ -64,7 +64,7 @@ public interface IDataPlane : IDisposable
 
     /// <summary>Routes mail users by a placement, and closes the sessions that it puts on another server, in all workers.</summary>
     /// <param name="order">Null if routing by user is turned off.</param>
-    /// <returns>The number of sessions closed.</returns>
+    /// <returns>The number of sessions closed, once the deliveries to other servers have ended too.</returns>
     Task<int> SetPlacementAsync(PlacementOrder? order);
 
     /// <summary>Returns the number of sessions that <see cref="SetPlacementAsync"/> would close.</summary>

@@ -1,5 +1,6 @@
 using HaActors.Net.Mailboxes;
 using HaActors.Net.Model;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Proxy.Backends;
 
@@ -13,6 +14,14 @@ internal sealed class UserRouter
     public const int MaxWaitMilliseconds = 15_000;
 
     public UserDirectory Directory { get; set; } = UserDirectory.Empty;
+
+    /// <summary>Returns the outcome for a user who gets the temporary reply. A hold is an operator's order, and no fault.</summary>
+    public static SessionOutcome GetOutcome(UserRoute route) => route switch
+    {
+        UserRoute.Wait => SessionOutcome.QueueTimeout,
+        UserRoute.Held => SessionOutcome.Killed,
+        _ => SessionOutcome.NoServer,
+    };
 
     /// <param name="name">The authorization identity if the client has sent one, otherwise the login name.</param>
     /// <param name="server">Null unless the result is <see cref="UserRoute.Server"/>. Bind the exchange to it in the same event.</param>

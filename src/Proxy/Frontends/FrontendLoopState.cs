@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire;
@@ -26,7 +27,7 @@ internal sealed class FrontendLoopState(EventLoop loop, SessionLog? log) : IDisp
     /// <summary>The requests of clients that multiplex them on one connection.</summary>
     public required LoopPool<Session> StreamSessions { get; init; }
 
-    public required LoopPool<Session> SocketMapSessions { get; init; }
+    public required LoopPool<Session> LmtpSessions { get; init; }
 
     public LoadShedder Shedder => field ??= new LoadShedder(loop, Pools);
 
@@ -50,14 +51,14 @@ internal sealed class FrontendLoopState(EventLoop loop, SessionLog? log) : IDisp
     /// <summary>Includes the objects that are not in use.</summary>
     public IEnumerable<Session> Sessions => Pools.SelectMany(pool => pool.All);
 
-    private List<LoopPool<Session>> Pools => field ??= [TcpSessions, HttpSessions, StreamSessions, SocketMapSessions];
+    private List<LoopPool<Session>> Pools => field ??= [TcpSessions, HttpSessions, StreamSessions, LmtpSessions];
 
     /// <summary>The pool for the connections that a frontend accepts.</summary>
     public LoopPool<Session> PoolFor(LoopFrontend frontend)
     {
         if (frontend.Http is not null)
             return HttpSessions;
-        return frontend.Settings.SocketMap is null ? TcpSessions : SocketMapSessions;
+        return frontend.Settings.Login is { Protocol: LoginProtocol.Lmtp } ? LmtpSessions : TcpSessions;
     }
 
     /// <summary>Creates the pool for another kind of session, which can then be listed, killed and evicted.</summary>
@@ -131,7 +132,7 @@ internal sealed class FrontendLoopState(EventLoop loop, SessionLog? log) : IDisp
         var killed = 0;
         foreach (var session in Sessions.Where(session => session.Matches(filter)))
         {
-            session.Kill(outcome);
+            session.Kill(outcome, filter.Server);
             killed++;
         }
 

@@ -1,4 +1,5 @@
 using HaActors.Net.Common;
+using HaActors.Net.Mailboxes;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
@@ -60,6 +61,9 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
 
     /// <summary>With <c>balance = user</c>: the login name by which the session's server was chosen. Empty while it has none.</summary>
     public virtual ReadOnlySpan<byte> RoutedName => default;
+
+    /// <summary>True while the session delivers mail to a server that the placement no longer allows.</summary>
+    public virtual bool DelaysMove => false;
 
     /// <summary>True if a connection rule with the action <c>accept</c> has matched.</summary>
     public bool IsAcceptedByRule { get; set; }
@@ -181,6 +185,14 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
 
     /// <summary>Ends the session, if there is one, with RST to both sides.</summary>
     public abstract void Kill(SessionOutcome outcome);
+
+    /// <param name="server">If not null, a session with several servers gives up only this one.</param>
+    public virtual void Kill(SessionOutcome outcome, string? server) => Kill(outcome);
+
+    /// <summary>Compares the session's deliveries of mail with a new placement; see <see cref="DelaysMove"/>.</summary>
+    public virtual void Review(UserLocator locator)
+    {
+    }
 
     /// <summary>The current phase; null if the object is not in use.</summary>
     public abstract SessionPhase? CurrentPhase { get; }
@@ -353,8 +365,9 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     /// matches the backend that it is queued for or would use.
     /// </summary>
     private bool BelongsTo(string backend, string? server) =>
-        Exchange.HasSlot
-            ? Exchange.Backend!.Name == backend && (server is null || Exchange.Server!.Name == server)
-            : server is null && (Exchange.IsWaiting ? Exchange.Backend!.Name : Frontend.Settings.Backend) == backend;
+        (Exchange.HasSlot || Exchange.IsWaiting ? Exchange.Backend!.Name : Frontend.Settings.Backend) == backend
+        && (server is null || UsesServer(server));
+
+    protected virtual bool UsesServer(string server) => Exchange.HasSlot && Exchange.Server!.Name == server;
 }
 

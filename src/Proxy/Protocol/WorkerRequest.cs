@@ -44,6 +44,7 @@ internal abstract record WorkerRequest<T> : WorkerRequest;
 [JsonDerivedType(typeof(CloseIdleStreams), nameof(CloseIdleStreams))]
 [JsonDerivedType(typeof(SetPlacement), nameof(SetPlacement))]
 [JsonDerivedType(typeof(CountMisplaced), nameof(CountMisplaced))]
+[JsonDerivedType(typeof(CountMovedDeliveries), nameof(CountMovedDeliveries))]
 [JsonDerivedType(typeof(ListSessions), nameof(ListSessions))]
 [JsonDerivedType(typeof(TakeStickChanges), nameof(TakeStickChanges))]
 [JsonDerivedType(typeof(ReadStickEntries), nameof(ReadStickEntries))]
@@ -128,6 +129,8 @@ internal abstract record WorkerRequest
     internal sealed record SetPlacement(PlacementOrder? Order) : WorkerRequest<int>;
 
     internal sealed record CountMisplaced(PlacementOrder Order) : WorkerRequest<int>;
+
+    internal sealed record CountMovedDeliveries : WorkerRequest<int>;
 
     internal sealed record ListSessions(SessionFilter Filter, int Max) : WorkerRequest<ImmutableArray<SessionInfo>>;
 

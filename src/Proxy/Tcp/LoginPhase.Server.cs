@@ -23,10 +23,10 @@ internal sealed partial class LoginPhase
 
         exchange.Backend = frontend.Backend;
         var route = Loop.Backends.Users.Route(frontend.Backend, _machines.Credentials.User, out var server);
-        if (route == UserRoute.Unavailable)
-            return Fail(SessionOutcome.NoServer);
-        if (route == UserRoute.Wait)
-            return Loop.Now < _stageDeadline ? LoginProgress.Pending : Fail(SessionOutcome.QueueTimeout);
+        if (route == UserRoute.Wait && Loop.Now < _stageDeadline)
+            return LoginProgress.Pending;
+        if (route != UserRoute.Server)
+            return Fail(UserRouter.GetOutcome(route));
         _user.TrySet(_machines.Credentials.User);
         Enter(Stage.Connecting, LoginLimits.ServerMilliseconds);
         exchange.AcquireServer(0, bound: server);

@@ -1,3 +1,4 @@
+using HaActors.Net.Native.Network;
 using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Proxy.Tcp;
@@ -5,11 +6,28 @@ namespace HaActors.Proxy.Tcp;
 /// <summary>The phase LoggingIn, for a frontend that reads the login of IMAP or POP3.</summary>
 internal sealed partial class TcpSession
 {
+    // By then, a mail server has logged an idle client out by itself (RFC 9051 section 5.4).
+    private static readonly TimeSpan MaxCloseTime = TimeSpan.FromMinutes(35);
+
     public override ReadOnlySpan<byte> RoutedName => _login is null ? default : _login.RoutedName;
 
     public override ReadOnlySpan<byte> AcceptedName => _login is null ? default : _login.AcceptedName;
 
     public override bool OmitsTls => _login is { OmitsTls: true };
+
+    /// <summary>
+    /// Returns true if the server's side must end with a FIN, which the kernel repeats. A server without a link would miss a reset, and
+    /// keep the mailbox open after its user has moved.
+    /// </summary>
+    private bool TryPrepareServerClose(SessionOutcome outcome)
+    {
+        if (AcceptedName.IsEmpty || outcome == SessionOutcome.InternalError || _exchange.Connection is not { Fd: >= 0 } server)
+            return false;
+        // Unread input would turn the close into a reset.
+        server.DiscardInput(out _);
+        Sockets.SetUserTimeout(server.Fd, MaxCloseTime);
+        return true;
+    }
 
     private void StartLogin()
     {

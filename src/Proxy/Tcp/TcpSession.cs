@@ -459,7 +459,7 @@ internal sealed partial class TcpSession : Session, IExchangeOwner
         var phase = CurrentPhase ?? SessionPhase.Data;
         var abort = outcome is not (SessionOutcome.ClientClosed or SessionOutcome.ServerClosed);
         Client.Close(abort && !hasReplied);
-        _exchange.Disconnect(abort);
+        _exchange.Disconnect(abort && !TryPrepareServerClose(outcome));
         _tunnel.Release();
         _readAhead.Release();
         Loop.Wheel.Cancel(this);

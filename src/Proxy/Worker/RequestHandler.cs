@@ -79,6 +79,7 @@ internal sealed class RequestHandler : IDisposable
         KillSessions kill => _plane.KillSessions(kill.Filter, kill.Outcome),
         SetPlacement set => _plane.SetPlacement(set.Order),
         CountMisplaced count => _plane.CountMisplaced(count.Order),
+        CountMovedDeliveries => _plane.CountMovedDeliveries(),
         ListSessions list => _plane.ListSessions(list.Filter, list.Max),
         CountQuicConnections => _plane.CountQuicConnections(),
         TakeStickChanges take => _plane.TakeStickChanges(take.Max).ToImmutableArray(),

@@ -15,7 +15,8 @@ public sealed class MailboxReaderTests
         """;
 
     private const string Shared = Services + "ha.mailboxes.storage = shared\n";
-    private const string SocketMap = "ha.mailboxes.socketmap { listen = 8024, allow = [\"10.77.0.0/24\"], domains = [Example.com] }\n";
+    private const string Lmtp = "ha.services.a { protocol = lmtp, balance = user, to = [10.77.0.21, mail2.example.com] }\n";
+    private const string Allow = "ha.services.a.allow = [10.77.0.5]\n";
 
     [Fact]
     public void General_defaults_that_could_divert_a_user_are_off()
@@ -49,9 +50,10 @@ public sealed class MailboxReaderTests
     [InlineData("ha.mailboxes.checked-by = smtp", "balance = user: imap, pop3")]
     [InlineData("ha.mailboxes.map = users", "absolute path")]
     [InlineData("ha.mailboxes.map = /missing/users", "no such file")]
-    [InlineData("ha.mailboxes.socketmap { listen = 8024, domains = [example.com] }", "networks of the Postfix machines")]
-    [InlineData("ha.mailboxes.socketmap { listen = 8024, allow = [10.77.0.5] }", "the domains whose mail")]
-    [InlineData("ha.mailboxes.socketmap { listen = 143, allow = [10.77.0.5], domains = [example.com] }", "already bound")]
+    [InlineData("ha.mailboxes { storage = local, hash-domain = on }", "needs storage = shared")]
+    [InlineData(Lmtp, "needs allow")]
+    [InlineData(Lmtp + Allow + "ha.frontends.a.accept-proxy = true", "cannot be combined with LMTP")]
+    [InlineData("ha.frontends.a { bind = \"*:24\", backend = imap, login.protocol = lmtp }", "reject unless")]
     public void Setting_that_breaks_the_placement_is_refused(string line, string rule) =>
         Assert.Contains(TestConfig.Text(Shared + line).Errors, error => error.Rule.Contains(rule, StringComparison.Ordinal));
 
@@ -70,9 +72,8 @@ public sealed class MailboxReaderTests
         var text = $"{Services}ha.mailboxes {{ storage = local, default-server = 10.77.0.21, default-domain = Example.com }}\n"
             + $"ha.mailboxes.map = \"{map}\"";
 
-        var order = PlacementOrder.Settled(TestConfig.ReadValid(text).Services.Mailboxes!.Rules);
+        var locator = Read(text);
 
-        var locator = new UserLocator(order.Rules, order.Placement);
         string[] users = ["ann@example.com", "bob@example.org", "bob"];
         Assert.Equal(
             ["mail2.example.com", "mail2.example.com", "10.77.0.21"],
@@ -96,14 +97,66 @@ public sealed class MailboxReaderTests
     }
 
     [Fact]
-    public void Socketmap_becomes_a_frontend_without_a_warning()
+    public void Socketmap_is_refused_with_the_lines_that_replace_it()
     {
-        var result = TestConfig.Text(Shared + SocketMap);
+        const string old = "ha.mailboxes.socketmap { listen = \"10.77.0.100:8024\", allow = [10.77.0.5], recipient-delimiter = \"-\" }";
 
-        var frontend = result.Settings!.Services.Frontends.Single(each => each.SocketMap is not null);
-        Assert.Equal("example.com", Assert.Single(frontend.SocketMap!.Domains));
-        Assert.Single(frontend.ConnectionRules);
+        var lines = TestConfig.ReadSingleError(Shared + old).Rule.Split("\n  ");
+
+        var settings = TestConfig.ReadValid($"{Shared}{lines[1]}\n{lines[2].Split('\n')[0]}").Services;
+        Assert.Equal("-", settings.Frontends.Single(each => each.Name == "lmtp").Login!.RecipientDelimiters);
+        Assert.Equal("virtual_transport = lmtp:inet:10.77.0.100:24", lines[3]);
+    }
+
+    [Fact]
+    public void Lmtp_service_inherits_no_PROXY_header_and_does_not_decide_for_the_hosts()
+    {
+        var result = TestConfig.Text(Shared + Lmtp + Allow);
+
+        var settings = result.Settings!.Services;
+        var server = settings.Backends.Single(each => each.Name == "a").Servers[0];
+        Assert.Equal((24, ProxyHeader.None, "imap"), (server.Port, server.SendProxy, settings.Mailboxes!.CheckedBy));
         Assert.Empty(result.Warnings);
+    }
+
+    [Theory]
+    [InlineData("", "", true)]
+    [InlineData("", "ha.mailboxes.hash-domain = on", false)]
+    [InlineData("user1@example.org 10.77.0.21\nuser2 10.77.0.21\nuser3 mail2.example.com\nuser4@example.org hold", "", true)]
+    public void Name_has_one_place_in_all_domains_unless_the_domain_is_hashed(string map, string line, bool expected)
+    {
+        using var files = new TempFiles();
+
+        var locator = Read($"{Shared}ha.mailboxes.map = \"{files.Write("users", map)}\"\n{line}");
+
+        var names = Enumerable.Range(1, 30).Select(number => $"user{number}");
+        Assert.Equal(expected, names.All(name => Locate(locator, name).Host == Locate(locator, $"{name}@example.com").Host));
+    }
+
+    [Theory]
+    [InlineData("storage = shared")]
+    [InlineData("storage = local, default-server = 10.77.0.21")]
+    public void Held_user_has_no_host_even_for_a_worker_of_the_last_release(string storage)
+    {
+        using var files = new TempFiles();
+
+        var locator = Read($"{Services}ha.mailboxes {{ {storage}, map = \"{files.Write("users", "ann hold")}\" }}");
+
+        Assert.True(Locate(locator, "Ann").IsHeld);
+        Assert.NotNull(Locate(locator, "bob").Host);
+        var hosts = new PlacementOrder(locator.Rules, locator.Placement, IsSettled: true).ForRelease012().Placement.Hosts;
+        Assert.True(hosts.IsEmpty || hosts[^1] is { Name: MailboxRules.Hold, IsDrained: true, IsOut: false });
+    }
+
+    [Fact]
+    public void Line_that_no_recipient_can_match_is_refused()
+    {
+        using var files = new TempFiles();
+        var text = $"{Services}{Lmtp}{Allow}ha.mailboxes {{ storage = local, default-server = 10.77.0.21 }}\n"
+            + $"ha.mailboxes.map = \"{files.Write("users", "ann mail2.example.com")}\"\n";
+
+        Assert.Contains("default-domain", TestConfig.ReadSingleError(text).Rule);
+        Assert.Empty(TestConfig.Text($"{text}ha.mailboxes.default-domain = example.com").Errors);
     }
 
     [Theory]
@@ -111,4 +164,12 @@ public sealed class MailboxReaderTests
     [InlineData(TestConfig.Node + "ha.mailboxes.storage = shared", "ha.mailboxes: has no effect")]
     public void Half_of_the_settings_gets_a_warning(string text, string warning) =>
         Assert.Contains(TestConfig.Text(text).Warnings, each => each.StartsWith(warning, StringComparison.Ordinal));
+
+    private static UserLocator Read(string text)
+    {
+        var order = PlacementOrder.Settled(TestConfig.ReadValid(text).Services.Mailboxes!.Rules);
+        return new UserLocator(order.Rules, order.Placement);
+    }
+
+    private static UserPlace Locate(UserLocator locator, string name) => locator.Locate(Encoding.UTF8.GetBytes(name));
 }

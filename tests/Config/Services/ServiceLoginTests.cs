@@ -7,7 +7,8 @@ namespace HaActors.Config.Tests.Services;
 /// <summary>The frontends that read a login, and the checks of servers behind the node's TLS.</summary>
 public sealed class ServiceLoginTests
 {
-    private const string Shared = "ha.mailboxes.storage = shared\n";
+    private const string Untrusted = "ha.mailboxes.storage = shared\n";
+    private const string Shared = Untrusted + "ha.service-defaults.login.trusted-network = on\n";
     private const string Acme = "acme { names = [mail.example.com], dns-program = [/bin/true] }";
     private const string ByUser = $"balance = user, to = \"10.0.0.21\", {Acme}";
     private const string Plaintext = "protocol = imap, balance = user, login.allow-plaintext = on";
@@ -22,7 +23,8 @@ public sealed class ServiceLoginTests
         var settings = TestConfig.ReadValid($"{Shared}ha.services.x {{ protocol = {name}, {ByUser}, proxy-protocol = on }}").Services;
 
         var frontend = Assert.Single(settings.Frontends);
-        Assert.Equal((new LoginSettings(protocol) { UsesStartTls = startTls }, port), (frontend.Login, frontend.Binds[0].Port));
+        Assert.Equal(new LoginSettings(protocol) { UsesStartTls = startTls, TrustsNetwork = true }, frontend.Login);
+        Assert.Equal(port, frontend.Binds[0].Port);
         var backend = Assert.Single(settings.Backends);
         Assert.Equal((serverPort, ProxyHeader.Version2Tls), (backend.Servers[0].Port, backend.Servers[0].SendProxy));
         Assert.Equal(TlsUse.None, Assert.IsType<MailProbeSettings>(backend.Check!.Probe).Use);
@@ -71,20 +73,25 @@ public sealed class ServiceLoginTests
     [InlineData("login.allow-plaintext = on", "needs login.protocol")]
     public void Login_of_a_frontend_needs_its_other_settings(string keys, string rule) => Assert.Contains(
         rule,
-        TestConfig.ReadSingleError($"ha.frontends.f {{ bind = \"*:143\", backend = b, {keys} }}\nha.backends.b.servers = \"a:143\"").Rule);
+        TestConfig.ReadSingleError($"ha.frontends.f {{ bind = \"*:1\", backend = b, {keys} }}\nha.backends.b.servers = \"[::1]:2\"").Rule);
+
+    [Theory]
+    [InlineData("to = [\"127.0.0.1:10143\", a]")]
+    [InlineData("to-nodes = 10143")]
+    public void Passwords_in_clear_on_the_network_need_a_decision(string keys) => Assert.Contains(
+        "ha.services.x.login.trusted-network = on",
+        TestConfig.ReadSingleError($"{Untrusted}ha.services.x {{ protocol = imap, balance = user, {Acme}, {keys} }}").Rule);
 
     [Theory]
     [InlineData("to = a, login.trusted-network = on", "without the PROXY header")]
     [InlineData($"to = a, login.trusted-network = on, {Acme}, backend.server-defaults.send-proxy = v2", "v2-ssl")]
-    [InlineData("proxy-protocol = on, to = [\"127.0.0.1:10143\", a]", "without verified TLS")]
-    [InlineData("proxy-protocol = on, to-nodes = 10143", "without verified TLS")]
     [InlineData("proxy-protocol = on, to = a, backend.tls { enabled = on, verify = none }", "without verified TLS")]
     [InlineData("proxy-protocol = on, to = a, backend.tls.enabled = on", null)]
     [InlineData("proxy-protocol = on, to = \"127.0.0.1:10143\"", null)]
     [InlineData("proxy-protocol = on, to-nodes = 10143, login.trusted-network = on", null)]
     public void Check_warns_of_what_the_servers_lack(string keys, string? warning)
     {
-        var result = TestConfig.Text($"{Shared}ha.services.x {{ {Plaintext}, {keys} }}");
+        var result = TestConfig.Text($"{Untrusted}ha.services.x {{ {Plaintext}, {keys} }}");
 
         Assert.Empty(result.Errors);
         if (warning is null)

@@ -108,7 +108,8 @@ internal sealed record KeyGuide(string Page, string Example)
             "servers/services.md#tls", Imap, Hosts, "acme { names = [mail.example.com], dns-program = [/usr/local/bin/dns-hook] }"),
         ["balance"] = new(
             "servers/mail-users.md",
-            "ha.mailboxes.storage = shared\n" + Format("ha.services.imap", [Imap, Hosts, Certificate, "balance = user"])),
+            "ha.mailboxes.storage = shared\n"
+                + Format("ha.services.imap", [Imap, Hosts, Certificate, "balance = user", "login.trusted-network = on"])),
         ["backend-name"] = Service("reference/services.md", Imap, Hosts, "backend-name = dovecot"),
         ["proxy-protocol"] = Service("servers/client-address.md", Imap, Hosts, "proxy-protocol = on"),
         ["login"] = new(

@@ -56,11 +56,13 @@ public sealed class StateFileTests : IDisposable
         Assert.Equal([stale], after.StalePrimaries);
     }
 
-    [Fact]
-    public void Placement_of_mail_users_is_read_back_only_with_its_own_rules()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Placement_of_mail_users_is_read_back_only_with_its_own_rules(bool ignoresDomain)
     {
         var format = new MailboxFormat();
-        var (rules, placement, _) = PlacementOrder.Settled(MailboxRules.Shared("a", "b"));
+        var (rules, placement, _) = PlacementOrder.Settled(MailboxRules.Shared("a", "b") with { IgnoresDomain = ignoresDomain });
         placement = placement with
         {
             Rules = placement.Rules with { Stamp = 5, Node = "h1" },

@@ -183,6 +183,8 @@ public sealed class LoginSessionTests
 
         Assert.Equal($"a {Unavailable}", inProgress.ReceiveToEnd());
         accepted.ExpectReset();
+        // The kernel repeats a FIN for a server without a link, but not a reset.
+        second.ExpectEof();
         greeted.SendText($"a LOGIN {Alice} secret\r\n");
         site.AcceptLogin(1, "a", Alice).Dispose();
     }

@@ -26,6 +26,9 @@ internal static unsafe partial class Sockets
             SetOption(fd, LevelTcp, UserTimeout, 2 * ShortKeepAliveSeconds * 1000);
     }
 
+    /// <summary>Sets how long the kernel repeats unacknowledged data or a FIN, also after the socket is closed.</summary>
+    public static void SetUserTimeout(int fd, TimeSpan time) => SetOption(fd, LevelTcp, UserTimeout, (int)time.TotalMilliseconds);
+
     /// <param name="keepsDefault">True to continue with the system's keepalive timing.</param>
     public static void StopShortKeepAlive(int fd, bool keepsDefault)
     {
