@@ -104,6 +104,7 @@ try
                                                      capacity, vs. HAProxy and nginx
                   reconnects                         the waits of other visitors while 3,000 clients make a TLS handshake, vs. HAProxy
                                                      and nginx
+                  delivery                           CPU time per LMTP delivery vs. Dovecot's proxy; status 1 if it is higher
                   mail                               CPU time per IMAP login and memory per idle session with balance = user, vs.
                                                      nginx's mail proxy; status 1 if a target is missed
                   capacity                           the takeover of 250 VIPs at once; status 1 if a median misses its target

@@ -27,6 +27,27 @@ internal sealed class MailServer
 
     public static string Mailboxes => Path.Combine(LabNetwork.StateFolder, "mailboxes");
 
+    /// <summary>Before the start, adds the TLS listeners of hocon/mail-ring.conf, and lets Postfix deliver through its node.</summary>
+    public void JoinRing(string certificate, string key)
+    {
+        File.AppendAllText($"{_folder}/etc/main.cf", "virtual_transport = lmtp:inet:127.0.0.1:24\n");
+        File.AppendAllText($"{_folder}/etc/master.cf", "lmtp unix - - n - - lmtp\nscache unix - - n - 1 scache\n");
+        File.AppendAllText($"{_folder}/dovecot.conf", $$"""
+            protocols = imap pop3 lmtp
+            ssl = required
+            ssl_cert = <{{certificate}}
+            ssl_key = <{{key}}
+            auth_username_format = %Ln
+            {{Listen("imap-login", "imaps", "port = 10993\n  haproxy = yes")}}
+            {{Listen("pop3-login", "pop3s", "port = 10995\n  haproxy = yes")}}
+            {{Listen("lmtp", "lmtp", "port = 10024")}}
+
+            """);
+
+        static string Listen(string service, string name, string settings) =>
+            $"service {service} {{\n inet_listener {name} {{\n  ssl = yes\n  {settings}\n }}\n}}";
+    }
+
     public void Start()
     {
         Start(Postfix, "-c", $"{_folder}/etc", "start-fg");
@@ -115,7 +136,7 @@ internal sealed class MailServer
         }
         userdb {
           driver = static
-          args = uid={{Nobody}} gid={{Nobody}}
+          args = uid={{Nobody}} gid={{Nobody}} allow_all_users=yes
         }
         service pop3-login {
           service_count = 0

@@ -19,17 +19,28 @@ public sealed class ExampleTests
     [SkippableFact]
     public void Mail_ring_serves_mail_with_TLS_and_webmail_on_every_address()
     {
-        Require(MailServer.Postfix, MailServer.Dovecot, "/usr/lib/dovecot/pop3", PebbleProgram);
+        Require(MailServer.Postfix, MailServer.Dovecot, "/usr/lib/dovecot/pop3", "/usr/lib/dovecot/lmtp", PebbleProgram);
         using var site = new RecipeSite("h1", "h2", "h3");
         string[] vips = ["10.77.0.101", "10.77.0.102", "10.77.0.103"];
+        Run("client", CreateMailCertificate);
         foreach (var node in site.Cluster.Nodes)
         {
-            new MailServer(node.Name).Start();
-            ServePages(node.Name, 8080);
+            var server = new MailServer(node.Name);
+            server.JoinRing(PathOf("mail.crt"), PathOf("mail.key"));
+            server.Start();
+            Write($"{node.Name}-web/index.html", $"{node.Name}:8443\n");
+            Serve(node.Name, 8443, $$"""
+                cd {{node.Name}}-web; exec python3 -c "import http.server as h, ssl
+                server = h.ThreadingHTTPServer(('', 8443), h.SimpleHTTPRequestHandler)
+                tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER); tls.load_cert_chain('../mail.crt', '../mail.key')
+                server.socket = tls.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False); server.serve_forever()"
+                """);
         }
 
         var example = Adapt(Read("mail-ring"), "/var/lib/haactors/mail", PathOf("exported"));
-        example = Adapt(example, "/usr/bin/systemctl, reload-or-restart, postfix, dovecot", $"/usr/bin/touch, {PathOf("notified")}");
+        example = Adapt(
+            example, "/usr/bin/systemctl, reload-or-restart, postfix, dovecot, nginx", $"/usr/bin/touch, {PathOf("notified")}");
+        example = Adapt(example, "sni = mail.example.com", $"sni = mail.example.com, ca-file = \"{PathOf("mail.crt")}\"");
         StartAndInvite(site, $"{example}{StartCa(site, vips[0])}\n{Pages}");
         Write("message", "Subject: hello\r\n\r\nhello\r\n");
 
@@ -40,12 +51,13 @@ public sealed class ExampleTests
                 $mail smtp://mail.example.com:$port --mail-from a@example.net --mail-rcpt reader@example.com -T message
               done
               $mail --insecure smtps://mail.example.com --mail-from a@example.net --mail-rcpt reader@example.com -T message
-              for scheme in imap imaps; do $mail -u reader:secret $scheme://mail.example.com/ | grep INBOX; done
-              for scheme in pop3 pop3s; do $mail -u reader:secret $scheme://mail.example.com/1 | grep 'Subject: hello'; done
-              $mail -L http://mail.example.com/ | grep 'h.:8080'
+              for scheme in imap imaps; do $mail --ssl-reqd -u reader:secret $scheme://mail.example.com/ | grep INBOX; done
+              for scheme in pop3 pop3s; do $mail --ssl-reqd -u reader:secret $scheme://mail.example.com/1 | grep 'Subject: hello'; done
+              $mail -L http://mail.example.com/ | grep 'h.:8443'
             done
             """);
 
+        Assert.Single(Run("client", "grep -lE '(imap|pop3|lmtp)\\(reader' h?-mail/log").Split('\n'));
         Run("client", "test -e notified; openssl x509 -noout -checkhost mail.example.com -in exported/combined.pem | grep 'does match'");
     }
 

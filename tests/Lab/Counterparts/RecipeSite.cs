@@ -28,6 +28,10 @@ internal sealed class RecipeSite : IDisposable
         Shell.Run("chmod", "+x", PathOf("bin/haactors"));
     }
 
+    /// <summary>A script that writes mail.key and the self-signed mail.crt.</summary>
+    public static string CreateMailCertificate => "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout mail.key "
+        + "-subj /CN=mail.example.com -addext subjectAltName=DNS:mail.example.com -out mail.crt";
+
     public LabCluster Cluster { get; }
 
     public LabNode Node => Cluster.Nodes[0];

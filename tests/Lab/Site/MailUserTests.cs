@@ -29,7 +29,7 @@ public sealed class MailUserTests
         var addresses = key == "to"
             ? new() { ["s1"] = "10.77.0.21", ["s2"] = "10.77.0.22", ["other"] = OtherAddress }
             : nodes.ToDictionary(node => node.Name, node => node.Address);
-        Run("client", "install -d -o nobody homes");
+        Run("client", $"install -d -o nobody homes; {CreateMailCertificate}");
         addresses.Keys.ToList().ForEach(StartDovecot);
         Array.ForEach(nodes, node => node.UseStateFolder());
         site.Start(ReadSettings(key));
@@ -47,7 +47,7 @@ public sealed class MailUserTests
         AwaitSessions(sessions, nodes, places => Users.All(user => places[user] == homes[user]));
         Assert.Equal((Users.Length * nodes.Length) + (2 * moved), sessions.Logins);
 
-        // The first node decides on the placement, and owns the VIP of the socketmap.
+        // The first node decides on the placement, and owns the VIP to which Postfix delivers.
         var failed = addresses.Keys.First();
         string[] machines = [.. new[] { "h1", failed }.Distinct()];
         Array.ForEach(machines, CutPower);
@@ -65,10 +65,16 @@ public sealed class MailUserTests
     private static string ReadSettings(string key)
     {
         var services = Adapt(ReadBlock(Guide, "hocon", "storage = shared"), Certificate, "login.allow-plaintext = on")
-            .Replace("10.77.0.23", OtherAddress);
+            .Replace("sni =", $"ca-file = \"{PathOf("mail.crt")}\", sni =");
+        var delivery = ReadBlock(Guide, "hocon", "protocol = lmtp");
+        if (key == "to-nodes")
+        {
+            services = Regex.Replace(services, @"to = \[.*:(\d+)""\]", "to-nodes = $1");
+            delivery = Regex.Replace(delivery, @"to = \[.*\]", "to-nodes = 10024");
+        }
+
         return $"""
-            {(key == "to" ? services : Regex.Replace(services, @"to = \[.*:(\d+)""\]", "to-nodes = $1"))}
-            {ReadBlock(Guide, "hocon", "socketmap")}
+            {$"{services}\n{delivery}".Replace("10.77.0.23", OtherAddress)}
             ha.vips.mail.home = h1
             ha.check-defaults.timeout = 5s
             """;
@@ -87,7 +93,8 @@ public sealed class MailUserTests
             mydestination =
             alias_maps =
             smtpd_peername_lookup = no
-            {ReadBlock(Guide, "ini", "transport_maps")}
+            virtual_mailbox_domains = example.com
+            {ReadBlock(Guide, "ini", "virtual_transport")}
 
             """);
         Write("postfix/master.cf", """
@@ -117,7 +124,7 @@ public sealed class MailUserTests
             Poll.Until(() => IsDelivered(user), Poll.DefaultTimeout, () => $"the mail for {user}: {CounterpartSite.LogOf("client-25")}");
 
         bool IsDelivered(string user) =>
-            Regex.IsMatch(File.ReadAllText(PathOf($"{places[user]}-10143.log")), $@"lmtp\({user}@example.com\).*saved mail");
+            Regex.IsMatch(File.ReadAllText(PathOf($"{places[user]}-10993.log")), $@"lmtp\({user}@example.com\).*saved mail");
     }
 
     private void CutPower(string machine)
@@ -162,8 +169,9 @@ public sealed class MailUserTests
             log_path = /dev/stderr
             listen = *
             protocols = imap pop3 lmtp
-            ssl = no
-            disable_plaintext_auth = no
+            ssl = required
+            ssl_cert = <{{PathOf("mail.crt")}}
+            ssl_key = <{{PathOf("mail.key")}}
             auth_default_realm = example.com
             haproxy_trusted_networks = 10.77.0.8/29
             mail_location = maildir:~/Maildir
@@ -175,13 +183,15 @@ public sealed class MailUserTests
               driver = static
               args = uid=65534 gid=65534 home={{PathOf("homes")}}/%u allow_all_users=yes
             }
-            {{Listen("imap-login", "imap", "port = 10143\n  haproxy = yes")}}
-            {{Listen("pop3-login", "pop3", "port = 10110\n  haproxy = yes")}}
-            {{Listen("lmtp", "lmtp", "port = 24")}}
+            {{Listen("imap-login", "imap", "port = 0")}}
+            {{Listen("pop3-login", "pop3", "port = 0")}}
+            {{Listen("imap-login", "imaps", "port = 10993\n  haproxy = yes")}}
+            {{Listen("pop3-login", "pop3s", "port = 10995\n  haproxy = yes")}}
+            {{Listen("lmtp", "lmtp", machine.StartsWith('h') ? "port = 10024" : "port = 24")}}
 
             """);
         // A reboot clears the folder with the process ID.
-        Serve(machine, 10143, $"rm -rf {machine}-run; exec dovecot -F -c {machine}-dovecot.conf");
+        Serve(machine, 10993, $"rm -rf {machine}-run; exec dovecot -F -c {machine}-dovecot.conf");
         _running.Add(machine);
 
         static string Listen(string service, string name, string settings) =>

@@ -62,6 +62,7 @@ public sealed class RolloutTests : IDisposable
     {
         const string mail = """
             ha.services.imap { protocol = imap, listen = 10143, balance = user, to = "10.77.0.21", login.allow-plaintext = on }
+            ha.service-defaults.login.trusted-network = on
             ha.mailboxes.storage = shared
             """;
         _cluster.Nodes[0].MailClosures = 2;
