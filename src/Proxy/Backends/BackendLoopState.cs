@@ -1,3 +1,4 @@
+using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Traffic;
 using HaActors.Proxy.Broker;
@@ -9,6 +10,7 @@ namespace HaActors.Proxy.Backends;
 internal sealed class BackendLoopState(EventLoop loop) : IDisposable
 {
     private readonly int _maxIdle = loop.Memory.Budget.IdleConnections;
+    private readonly MailServerWatch _mailServers = new(loop);
 
     /// <summary>Connects to Unix sockets for a sandboxed process; null to connect directly.</summary>
     public BrokerClient? Broker { get; init; }
@@ -50,10 +52,18 @@ internal sealed class BackendLoopState(EventLoop loop) : IDisposable
         {
             if (connection.Fd < 0 || connection.IsStream || connection.Server.Backend.Name != change.Backend)
                 continue;
+            var settings = connection.Server.Backend.Settings;
             if (failed.Contains(connection.Server.Name))
+            {
                 Sockets.StartShortKeepAlive(connection.Fd);
+                if (settings.Balance == BalanceAlgorithm.User)
+                    _mailServers.Add(connection);
+            }
             else if (returned.Contains(connection.Server.Name))
-                Sockets.StopShortKeepAlive(connection.Fd, connection.Server.Backend.Settings.Balancing.TcpKeepAlive);
+            {
+                Sockets.StopShortKeepAlive(connection.Fd, settings.Balancing.TcpKeepAlive);
+                connection.IsWatched = false;
+            }
         }
     }
 

@@ -55,6 +55,11 @@ internal interface IExchangeOwner
     {
     }
 
+    /// <summary>With <c>balance = user</c>: the server's machine no longer responds, so the owner must disconnect.</summary>
+    void OnServerLost()
+    {
+    }
+
     /// <summary>
     /// Makes as much progress as possible. Called when the exchange advances or fails, or its server connection has an event.
     /// </summary>

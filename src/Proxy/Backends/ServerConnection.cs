@@ -72,6 +72,9 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
 
     public LoopServer Server => _server!;
 
+    /// <summary>True while the <see cref="MailServerWatch"/> may call <see cref="ReportLoss"/>.</summary>
+    public bool IsWatched { get; set; }
+
     /// <summary>The request's host that the handshake has sent, or null. Only requests with the same may use the connection.</summary>
     public RequestHost? Host { get; private set; }
 
@@ -100,6 +103,7 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
         (_server, _user, _generation) = (server, user, server.Generation);
         (Uses, IsPrivate, PinsClient, _isHandshaking) = (0, server.IsPrivate, false, false);
         Host = null;
+        IsWatched = false;
         if (user.HostFor(server) is { } host)
         {
             (_hostTls ??= new HostTlsContext()).Prepare(server.Tls!, host);
@@ -428,6 +432,8 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
             user.ContinueConnect(ConnectResult.Refused);
         user.Owner.Process();
     }
+
+    public void ReportLoss() => _user?.Owner.OnServerLost();
 
     public void OnFault()
     {

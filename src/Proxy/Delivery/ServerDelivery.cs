@@ -174,6 +174,12 @@ internal sealed class ServerDelivery : IExchangeOwner
         _stage = Stage.Greeting;
     }
 
+    void IExchangeOwner.OnServerLost()
+    {
+        Fail(SessionOutcome.ServerReset);
+        _session.ScheduleResume();
+    }
+
     void IExchangeOwner.Process() => _session.Process();
 
     /// <summary>Returns false if it must wait for the server.</summary>

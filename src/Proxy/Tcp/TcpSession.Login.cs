@@ -1,19 +1,19 @@
 using HaActors.Net.Native.Network;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Backends;
 
 namespace HaActors.Proxy.Tcp;
 
 /// <summary>The phase LoggingIn, for a frontend that reads the login of IMAP or POP3.</summary>
 internal sealed partial class TcpSession
 {
-    // By then, a mail server has logged an idle client out by itself (RFC 9051 section 5.4).
-    private static readonly TimeSpan MaxCloseTime = TimeSpan.FromMinutes(35);
-
     public override ReadOnlySpan<byte> RoutedName => _login is null ? default : _login.RoutedName;
 
     public override ReadOnlySpan<byte> AcceptedName => _login is null ? default : _login.AcceptedName;
 
     public override bool OmitsTls => _login is { OmitsTls: true };
+
+    void IExchangeOwner.OnServerLost() => Kill(SessionOutcome.ServerReset);
 
     /// <summary>
     /// Returns true if the server's side must end with a FIN, which the kernel repeats. A server without a link would miss a reset, and
@@ -25,7 +25,7 @@ internal sealed partial class TcpSession
             return false;
         // Unread input would turn the close into a reset.
         server.DiscardInput(out _);
-        Sockets.SetUserTimeout(server.Fd, MaxCloseTime);
+        Sockets.SetUserTimeout(server.Fd, MailServerWatch.MaxCloseTime);
         return true;
     }
 

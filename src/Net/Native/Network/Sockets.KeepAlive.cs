@@ -26,6 +26,18 @@ internal static unsafe partial class Sockets
             SetOption(fd, LevelTcp, UserTimeout, 2 * ShortKeepAliveSeconds * 1000);
     }
 
+    /// <summary>True if <see cref="StartShortKeepAlive"/> would have failed the connection, but for a longer user timeout.</summary>
+    public static bool HasMissedShortKeepAlive(int fd)
+    {
+        const int Retransmits = 2, Probes = 3;      // the bytes tcpi_retransmits and tcpi_probes
+        const int LastAck = 14;                     // tcpi_last_ack_recv, in milliseconds
+        var info = stackalloc uint[LastAck + 1];
+        uint size = (LastAck + 1) * sizeof(uint);
+        return getsockopt(fd, LevelTcp, Info, info, &size) == 0
+            && info[LastAck] >= 2 * ShortKeepAliveSeconds * 1000
+            && (((byte*)info)[Retransmits] > 0 || ((byte*)info)[Probes] >= ShortKeepAliveSeconds);
+    }
+
     /// <summary>Sets how long the kernel repeats unacknowledged data or a FIN, also after the socket is closed.</summary>
     public static void SetUserTimeout(int fd, TimeSpan time) => SetOption(fd, LevelTcp, UserTimeout, (int)time.TotalMilliseconds);
 
