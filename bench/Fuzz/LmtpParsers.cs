@@ -44,7 +44,7 @@ internal static partial class LmtpParsers
         return path;
     }
 
-    /// <summary>However the input is split, the most lenient server must find the end of the message where the strictest one does.</summary>
+    /// <summary>However the input is split, a lenient server must find the end of the message where a strict one does.</summary>
     private static long FuzzMessage(Span<byte> input)
     {
         var sent = Forward(input, input.Length, out var consumed);

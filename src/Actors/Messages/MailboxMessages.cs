@@ -25,7 +25,7 @@ public static class MailboxMessages
     /// <summary>The row of <c>lb user</c>.</summary>
     /// <param name="User">The normalized name.</param>
     /// <param name="Server">The host; empty if there is none.</param>
-    /// <param name="Logins">accepted, waiting or refused. A held user has closing, and held once all sessions and deliveries have ended.</param>
+    /// <param name="Logins">accepted, waiting or refused. A held user has closing, and held once all its activity has ended.</param>
     public sealed record UserRow(string User, string Server, string Logins, string Reason);
 
     /// <summary>The reply is a <see cref="Progress"/>.</summary>

@@ -44,7 +44,8 @@ internal sealed class PlacementState(WorkerSet workers)
         }
     }
 
-    private static PlacementOrder? Adapt(PlacementOrder? order, WorkerProcess worker) => worker.DeliversMail ? order : order?.ForRelease012();
+    private static PlacementOrder? Adapt(PlacementOrder? order, WorkerProcess worker) =>
+        worker.DeliversMail ? order : order?.ForRelease012();
 
     // A worker that cannot close its misplaced sessions is ended, which closes them.
     private static int Send(WorkerProcess worker, PlacementOrder? order)

@@ -8,8 +8,8 @@ namespace HaActors.Net.Model;
 public sealed record MailboxSettings(MailboxRules Rules, ImmutableArray<string> Backends, string CheckedBy)
 {
     /// <summary>
-    /// The rules that replace <see cref="Rules"/> if the cluster's placement hashes the domain. Null if the operator has chosen the hash, or
-    /// with local storage.
+    /// The rules that replace <see cref="Rules"/> if the cluster's placement hashes the domain. Null if the operator has chosen the hash,
+    /// or with local storage.
     /// </summary>
     public MailboxRules? RulesWithDomain { get; init; }
 }

@@ -88,7 +88,7 @@ internal sealed class ServerDelivery : IExchangeOwner
         Advance();
     }
 
-    /// <summary>Sends RCPT once the server is ready for it. Call it until there is a <see cref="NextReply"/>, or the delivery ends.</summary>
+    /// <summary>Sends RCPT once the server is ready. Call it until there is a <see cref="NextReply"/>, or the delivery ends.</summary>
     public void OfferRecipient(ReadOnlySpan<byte> argument)
     {
         if (_stage != Stage.Ready || _replyBytes > 0)

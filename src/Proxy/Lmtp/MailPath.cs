@@ -3,7 +3,7 @@ using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Proxy.Lmtp;
 
-/// <summary>Reads the argument of MAIL and RCPT (RFC 5321 section 4.1.2). It accepts any text, because only a server may refuse one.</summary>
+/// <summary>Reads the argument of MAIL and RCPT (RFC 5321 section 4.1.2). It accepts any text: only a server may refuse one.</summary>
 internal static class MailPath
 {
     /// <summary>Returns the recipient as a login name: without brackets, source route, quotes and tag.</summary>
