@@ -19,7 +19,7 @@ public sealed class ReleaseContractTests
     private const string Release = "0.12";
 
     /// <summary>Parts of the names that an upgrade step in CHANGELOG.md has ended.</summary>
-    private static readonly string[] Ended = ["haactors_counter_total"];
+    private static readonly string[] Ended = ["haactors_counter_total", "ha.mailboxes.socketmap"];
 
     private static readonly string[] KindsOfARunningNode = ["route", "metric", "label", "json", "api", "generated"];
 

@@ -14,6 +14,7 @@ public sealed class SharedMailMapTests : IDisposable
     private string Settings => $$"""
         ha.mailboxes { storage = local, default-server = {{First}}, map = "{{MapFile}}" }
         ha.services.imap { protocol = imap, balance = user, to = [{{First}}, {{Second}}], login.allow-plaintext = on }
+        ha.services.imap.backend.tls { enabled = on, verify = none }
 
         """;
 
