@@ -1,3 +1,4 @@
+using HaActors.Net.Common;
 using HaActors.Net.Native.Network;
 using HaActors.Proxy.Core;
 
