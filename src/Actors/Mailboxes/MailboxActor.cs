@@ -123,8 +123,12 @@ internal sealed class MailboxActor : ReceiveActor, IWithTimers
     {
         _requested = null;
         Step();
-        if (Agent is { } agent)
-            UpdateProblems(PlacementTexts.FindProblems(agent, _settings.Current.Node.Name));
+        if (Agent is not { } agent)
+            return;
+        var problems = PlacementTexts.FindProblems(agent, _settings.Current.Node.Name);
+        if (_settings.Current.Mailboxes?.RefusedChange is { } refusal)
+            problems[PlacementTexts.ChoiceSubject] = refusal;
+        UpdateProblems(problems);
     }
 
     private void OnReply()
@@ -194,7 +198,7 @@ internal sealed class MailboxActor : ReceiveActor, IWithTimers
         _services.Problems.Clear(ProblemKind.MailPlacement, subject => !problems.ContainsKey(subject));
         foreach (var (subject, text) in problems)
         {
-            if (subject == PlacementTexts.HashSubject || now - _problemsSince[subject] >= ProblemDelay)
+            if (subject == PlacementTexts.ChoiceSubject || now - _problemsSince[subject] >= ProblemDelay)
                 _services.Problems.Raise(ProblemKind.MailPlacement, subject, text);
         }
     }

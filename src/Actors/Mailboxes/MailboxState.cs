@@ -8,6 +8,8 @@ namespace HaActors.Actors.Mailboxes;
 /// <param name="store">Null if nothing is stored.</param>
 public sealed class MailboxState(StoredMailboxes stored, IStateStore<StoredMailboxes>? store)
 {
+    private byte[]? _mapDomains;
+
     /// <summary>Null before the first settings, and while no service has <c>balance = user</c>.</summary>
     internal PlacementAgent? Agent { get; private set; }
 
@@ -17,6 +19,7 @@ public sealed class MailboxState(StoredMailboxes stored, IStateStore<StoredMailb
     internal void Configure(NodeConfiguration settings, DateTimeOffset now)
     {
         IsConfigured = true;
+        _mapDomains = settings.Mailboxes?.MapDomains;
         Agent = settings.Mailboxes is null ? null : Agent ?? new PlacementAgent(settings.Node.Name, stored);
         Agent?.Configure(settings.Mailboxes!.Rules, now.ToUnixTimeMilliseconds(), settings.Mailboxes.RulesWithDomain);
         Save();
@@ -25,7 +28,7 @@ public sealed class MailboxState(StoredMailboxes stored, IStateStore<StoredMailb
     /// <summary>Stores the agent's state if it has changed.</summary>
     internal void Save()
     {
-        var next = Agent?.Stored ?? StoredMailboxes.None;
+        var next = Agent is null ? StoredMailboxes.None : Agent.Stored with { MapDomains = _mapDomains };
         if (next != stored)
             _ = store?.SaveAsync(next);
         stored = next;

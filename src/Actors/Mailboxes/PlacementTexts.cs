@@ -10,8 +10,8 @@ namespace HaActors.Actors.Mailboxes;
 /// <summary>Describes the placement of mail users for operators. Pure.</summary>
 internal static class PlacementTexts
 {
-    /// <summary>The subject of the only problem that planned work does not cause for a moment.</summary>
-    public const string HashSubject = "hash";
+    /// <summary>The subject of a problem that awaits an operator's choice. Planned work causes the others for a moment.</summary>
+    public const string ChoiceSubject = "choice";
 
     public static string Describe(MailboxPlacement placement) =>
         string.Join(", ", placement.Hosts.Select(host => $"{host.Name} {DescribeState(host)}")) + $"; settings of {placement.Rules.Node}";
@@ -63,7 +63,7 @@ internal static class PlacementTexts
             return problems;
         if (agent.InheritsDomain)
         {
-            problems[HashSubject] = "The hash of mail users includes the domain, so alice and alice@example.com can be on two servers. "
+            problems[ChoiceSubject] = "The hash of mail users includes the domain, so alice and alice@example.com can be on two servers. "
                 + "Write ha.mailboxes.hash-domain = off to join them, which moves most users once, or on if they are different users.";
         }
 

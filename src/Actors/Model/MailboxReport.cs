@@ -69,4 +69,7 @@ public sealed record MailboxReport(RulesOffer? Offer, MailboxPlacement? Placemen
 public sealed record StoredMailboxes(RulesOffer? Offer, MailboxPlacement? Placement, MailboxRules? Rules)
 {
     public static readonly StoredMailboxes None = new(null, null, null);
+
+    /// <summary>The <see cref="MailboxSettings.MapDomains"/> of the offer's rules. Release 0.12 has stored none.</summary>
+    public byte[]? MapDomains { get; init; }
 }

@@ -47,6 +47,7 @@ internal static partial class MailboxReader
             Mailboxes = new MailboxSettings(map.GetRules(hashesDomain != true), [.. backends.Select(backend => backend.Name)], checkedBy)
             {
                 RulesWithDomain = hashesDomain is null ? map.GetRules(ignoresDomain: false) : null,
+                MapDomains = map.ListDomains(),
             },
             Backends = [.. settings.Backends.Select(each => each.Balance == BalanceAlgorithm.User ? WithoutDiversions(each) : each)],
             Frontends = [.. settings.Frontends.Select(each => IsLmtp(each) ? WithDelimiters(each, delimiters) : each)],

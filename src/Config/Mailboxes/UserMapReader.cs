@@ -17,6 +17,7 @@ internal sealed class UserMapReader(MailboxRules rules, HostNames hosts)
 
     private readonly Dictionary<ulong, string> _entries = [];
     private readonly Dictionary<ulong, string> _names = [];
+    private readonly Dictionary<ulong, ulong> _domains = [];
     private readonly Dictionary<ulong, int> _lineNumbers = [];
     private readonly Dictionary<string, string?> _hostsByText = [];
 
@@ -48,6 +49,11 @@ internal sealed class UserMapReader(MailboxRules rules, HostNames hosts)
         ? (rules with { IgnoresDomain = true }).WithMap(_entries.UnionBy(_names, entry => entry.Key).ToDictionary())
         : rules.WithMap(_entries);
 
+    /// <inheritdoc cref="MailboxSettings.MapDomains"/>
+    public byte[]? ListDomains() => rules.Storage == MailStorage.Local
+        ? [.. _domains.OrderBy(entry => entry.Key).SelectMany(entry => BitConverter.GetBytes(entry.Value))]
+        : null;
+
     /// <summary>Returns the rule that the line breaks, or null.</summary>
     private string? TryAdd(FileLine line)
     {
@@ -73,6 +79,7 @@ internal sealed class UserMapReader(MailboxRules rules, HostNames hosts)
         if (user[0] != '@' && (host == MailboxRules.Hold || !_names.ContainsKey(ofName)))
             _names[ofName] = host;
         var hash = UserMap.Hash(key);
+        _domains[hash] = UserMap.Hash(UserName.DomainOf(key));
         if (_entries.TryAdd(hash, host))
             _lineNumbers[hash] = line.Number;
         return _entries[hash] == host ? null : $"must not contradict line {_lineNumbers[hash]}, which names {_entries[hash]}{MergeAdvice}";

@@ -57,6 +57,7 @@ internal static partial class NodeCommand
         }
 
         result = UndecidedSettings.RefuseNew(result, state);
+        result = StoredMailMap.KeepUnlessSafe(result, StoredState.ReadMailboxes(state));
         if (result.Settings is not { } settings)
         {
             StartupCatchUp.ReportFailureAsync(result, machine, $"{result.Errors[0]}", logs).GetAwaiter().GetResult();

@@ -19,7 +19,7 @@ internal sealed class MailboxFormat : StateFormat<StoredMailboxes>
         var file = value.Rules is { IgnoresDomain: true }
             ? new MailboxFile(Version, value.Offer, null, null) { ByName = new(value.Placement, rules) }
             : new MailboxFile(Version, value.Offer, value.Placement, rules);
-        return JsonSerializer.SerializeToUtf8Bytes(file, MailboxJson.Default.MailboxFile);
+        return JsonSerializer.SerializeToUtf8Bytes(file with { MapDomains = value.MapDomains }, MailboxJson.Default.MailboxFile);
     }
 
     public override StoredMailboxes Decode(byte[] bytes)
@@ -32,7 +32,7 @@ internal sealed class MailboxFormat : StateFormat<StoredMailboxes>
         if (placement is null)
             return new StoredMailboxes(file.Offer, null, null);
         return encoded is not null && RulesCodec.Digest(encoded) == placement.Rules.Digest && RulesCodec.Decode(encoded) is { } rules
-            ? new StoredMailboxes(file.Offer, placement, rules)
+            ? new StoredMailboxes(file.Offer, placement, rules) { MapDomains = file.MapDomains }
             : throw new InvalidDataException("the rules are damaged");
     }
 
@@ -43,6 +43,9 @@ internal sealed record MailboxFile(int Version, RulesOffer? Offer, MailboxPlacem
 {
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public StoredPlacement? ByName { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public byte[]? MapDomains { get; init; }
 }
 
 internal sealed record StoredPlacement(MailboxPlacement? Placement, byte[]? Rules);

@@ -88,6 +88,15 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
         return TryDecode(path, format) is null ? format.Decode(File.ReadAllBytes(path)) : "";
     }
 
+    /// <summary>Reads the placement of mail users before the node runs. Returns null if there is none, or it is unreadable.</summary>
+    public static StoredMailboxes? ReadMailboxes(string? folder)
+    {
+        var format = new MailboxFormat();
+        return folder is not null && Path.Combine(folder, MailFile) is var path && File.Exists(path) && TryDecode(path, format) is null
+            ? format.Decode(File.ReadAllBytes(path))
+            : null;
+    }
+
     /// <summary>Replaces the record from outside the running node. Null deletes it.</summary>
     public static void WriteMembers(string folder, MemberList? members)
     {

@@ -34,9 +34,11 @@ public static class UserMap
     }
 
     /// <summary>Returns the key's host, or null.</summary>
-    public static string? Find(MailboxRules rules, ReadOnlySpan<byte> key)
+    public static string? Find(MailboxRules rules, ReadOnlySpan<byte> key) => Find(rules, Hash(key));
+
+    /// <inheritdoc cref="Find(MailboxRules, ReadOnlySpan{byte})"/>
+    public static string? Find(MailboxRules rules, ulong hash)
     {
-        var hash = Hash(key);
         var low = 0;
         var high = (rules.Map.Length / EntryLength) - 1;
         while (low <= high)
@@ -55,7 +57,7 @@ public static class UserMap
         return null;
     }
 
-    /// <summary>True if <see cref="Find"/> cannot fail on the map.</summary>
+    /// <summary>True if a lookup cannot fail on the map.</summary>
     public static bool IsValid(MailboxRules rules) =>
         rules.Map.Length % EntryLength == 0
         && Enumerable.Range(1, rules.Map.Length / EntryLength).All(count => rules.Map[(count * EntryLength) - 1] < rules.MapHosts.Length);

@@ -12,6 +12,12 @@ public sealed record MailboxSettings(MailboxRules Rules, ImmutableArray<string> 
     /// or with local storage.
     /// </summary>
     public MailboxRules? RulesWithDomain { get; init; }
+
+    /// <summary>With local storage: for each entry of the map, the hash of its <c>@DOMAIN</c> in 8 bytes. Otherwise null.</summary>
+    public byte[]? MapDomains { get; init; }
+
+    /// <summary>Why <see cref="Rules"/> are the stored ones instead of those of the configuration; otherwise null.</summary>
+    public string? RefusedChange { get; init; }
 }
 
 /// <summary>Where the mailboxes are.</summary>

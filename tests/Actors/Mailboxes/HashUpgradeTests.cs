@@ -26,7 +26,7 @@ public sealed class HashUpgradeTests
 
         var agent = Start(earlier, ByName, WithDomain);
         Assert.Equal(earlier.Placement, agent.Order!.Placement);
-        Assert.Contains("hash-domain", PlacementTexts.FindProblems(agent, "a")[PlacementTexts.HashSubject]);
+        Assert.Contains("hash-domain", PlacementTexts.FindProblems(agent, "a")[PlacementTexts.ChoiceSubject]);
         agent.Configure(ByName, nowUnixMs: 2000);
         Step(agent);
 
