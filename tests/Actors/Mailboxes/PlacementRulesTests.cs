@@ -105,7 +105,7 @@ public sealed class PlacementRulesTests
         agent.Configure(Pair, nowUnixMs: 0);
         agent.Step(new PlacementInput(TimeSpan.Zero, Peers: [], BothUp));
 
-        var order = agent.Predict(MailboxRules.Shared(), ["10.0.0.11", "10.0.0.12"])!;
+        var order = agent.Predict(new(MailboxRules.Shared(), [], ""), ["10.0.0.11", "10.0.0.12"])!;
 
         Assert.Equal(["10.0.0.11", "10.0.0.12"], order.Placement.Hosts.Select(host => host.Name));
     }

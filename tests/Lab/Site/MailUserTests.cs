@@ -65,16 +65,10 @@ public sealed class MailUserTests
     private static string ReadSettings(string key)
     {
         var services = Adapt(ReadBlock(Guide, "hocon", "storage = shared"), Certificate, "login.allow-plaintext = on")
-            .Replace("sni =", $"ca-file = \"{PathOf("mail.crt")}\", sni =");
-        var delivery = ReadBlock(Guide, "hocon", "protocol = lmtp");
-        if (key == "to-nodes")
-        {
-            services = Regex.Replace(services, @"to = \[.*:(\d+)""\]", "to-nodes = $1");
-            delivery = Regex.Replace(delivery, @"to = \[.*\]", "to-nodes = 10024");
-        }
-
+            .Replace("sni =", $"ca-file = \"{PathOf("mail.crt")}\", sni =").Replace("10.77.0.23", OtherAddress);
+        var onNodes = Regex.Replace(services, @"to = \[.*:(\d+)""\]", "to-nodes = $1");
         return $"""
-            {$"{services}\n{delivery}".Replace("10.77.0.23", OtherAddress)}
+            {(key == "to" ? services : Regex.Replace(onNodes, @"to = \[.*\]", "to-nodes = 10024"))}
             ha.vips.mail.home = h1
             ha.check-defaults.timeout = 5s
             """;
