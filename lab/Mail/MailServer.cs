@@ -95,7 +95,8 @@ internal sealed class MailServer
             smtpd_tls_chain_files = {{_folder}}/key.pem, {{_folder}}/certificate.pem
             virtual_mailbox_domains = example.com
             virtual_mailbox_base = {{Mailboxes}}
-            virtual_mailbox_maps = inline:{ {{MailSender.User}}@example.com={{MailSender.User}}/, {{IdleSession.User}}@example.com={{IdleSession.User}}/ }
+            virtual_mailbox_maps = inline:{ {{MailSender.User}}@example.com={{MailSender.User}}/,
+              {{IdleSession.User}}@example.com={{IdleSession.User}}/ }
             virtual_uid_maps = static:{{Nobody}}
             virtual_gid_maps = static:{{Nobody}}
 
