@@ -48,6 +48,9 @@ internal sealed record ConfigOverlay(string Id, ConfigObject Written, ConfigObje
 
     public RootCopy? InternalRoot { get; init; }
 
+    /// <summary>Whether the file at an original path has a version that the cluster has replaced on purpose. Null if unknown.</summary>
+    public Func<string, bool>? WasReplaced { get; init; }
+
     /// <summary>Takes the local keys from <paramref name="own"/> and all others from <paramref name="shared"/>.</summary>
     public static ConfigObject Merge(ConfigObject shared, ConfigObject own) =>
         (ConfigObject)Merge(shared, own, LocalKeys.Of(own), path: [])!;

@@ -26,6 +26,15 @@ internal sealed class ConfigReadContext
     /// <summary>The files of the revision, by the path of the copy. Null without a revision.</summary>
     public ILookup<string, CopiedFile>? Copies { get; init; }
 
+    /// <inheritdoc cref="ConfigOverlay.WasReplaced"/>
+    public Func<string, bool>? WasReplaced { get; init; }
+
+    /// <summary>For a reload: the certificates that stay in use if clients would refuse their changed files, by chain file.</summary>
+    public IReadOnlyDictionary<string, TlsCertificate>? CertificatesInUse { get; init; }
+
+    /// <summary>The result of <see cref="CountEntries"/> for each file of <see cref="RecordFile"/>.</summary>
+    public Dictionary<string, int> EntryCounts { get; } = [];
+
     /// <summary>True if the configuration is meant for another machine, so that a file which is not available here is no error.</summary>
     public bool IsOffline { get; init; }
 
@@ -106,6 +115,8 @@ internal sealed class ConfigReadContext
         {
             var content = InputFile.ReadBytes(file, InputFile.MaxBytes);
             RecordFingerprint(path, Convert.ToHexStringLower(SHA256.HashData(content)), file);
+            if (!EntryCounts.ContainsKey(file))
+                EntryCounts[file] = CountEntries(content);
             if (content.Length == 0 && file != "/dev/null")
                 Warnings.Add(DescribeEmpty(file));
         }
@@ -116,6 +127,21 @@ internal sealed class ConfigReadContext
 
     /// <summary>Returns the operator's path of a revision's copy. Any other path is returned as it is.</summary>
     public string OriginalOf(string file) => Copies?[file].FirstOrDefault()?.Original ?? file;
+
+    /// <summary>Counts the lines that are neither blank nor comments, in any encoding.</summary>
+    public static int CountEntries(ReadOnlySpan<byte> content)
+    {
+        // White space, the zeros of UTF-16, byte-order marks and the end-of-file mark of DOS.
+        ReadOnlySpan<byte> padding = [0x20, 0x09, 0x00, 0xef, 0xbb, 0xbf, 0xfe, 0xff, 0x1a];
+        var count = 0;
+        foreach (var line in content.SplitAny("\r\n"u8))
+        {
+            if (content[line].TrimStart(padding) is [not ((byte)'#' or (byte)';'), ..])
+                count++;
+        }
+
+        return count;
+    }
 
     /// <summary>An empty file is valid, but a failed export leaves one too.</summary>
     public static string DescribeEmpty(string file) => $"{file} is empty; check that this is intended";

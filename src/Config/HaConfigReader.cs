@@ -13,6 +13,7 @@ using HaActors.Config.Validation;
 using HaActors.Config.Values;
 using HaActors.Config.Vips;
 using HaActors.Net.Model;
+using HaActors.Net.Model.Tls;
 
 namespace HaActors.Config;
 
@@ -38,6 +39,9 @@ public sealed record ConfigResult(
     /// <inheritdoc cref="ConfigReadContext.Files"/>
     internal ImmutableArray<(string Key, string File)> Files { get; init; } = [];
 
+    /// <inheritdoc cref="ConfigReadContext.EntryCounts"/>
+    internal IReadOnlyDictionary<string, int> EntryCounts { get; init; } = ImmutableDictionary<string, int>.Empty;
+
     /// <inheritdoc cref="ConfigReadContext.SkippedFiles"/>
     internal ImmutableArray<string> SkippedFiles { get; init; } = [];
 
@@ -55,6 +59,9 @@ public sealed record ConfigResult(
     /// reader has <see cref="HaConfigReader.KeepsUndecided"/>.
     /// </summary>
     internal ImmutableArray<ConfigError> Undecided { get; init; } = [];
+
+    /// <inheritdoc cref="ConfigReadContext.OriginalOf"/>
+    internal string OriginalOf(string file) => Overlay?.Files.FirstOrDefault(each => each.Copy == file)?.Original ?? file;
 
     /// <summary>Turns the <see cref="Undecided"/> settings into errors.</summary>
     /// <param name="isKept">Selects those that stay as they are. Null for none.</param>
@@ -94,6 +101,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             _findOverlay = find,
             _draft = _draft,
             RunningNode = RunningNode,
+            CertificatesInUse = CertificatesInUse,
             OmitsUnusablePages = OmitsUnusablePages,
             KeepsUndecided = KeepsUndecided,
         };
@@ -115,6 +123,9 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 
     /// <summary>For a reload: the node whose derived name, interface and address stay as they are.</summary>
     internal NodeSettings? RunningNode { get; init; }
+
+    /// <inheritdoc cref="ConfigReadContext.CertificatesInUse"/>
+    internal IReadOnlyDictionary<string, TlsCertificate>? CertificatesInUse { get; init; }
 
     /// <inheritdoc cref="ConfigReadContext.IsOffline"/>
     internal bool IsOffline { get; init; }
@@ -212,6 +223,8 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         {
             Folder = own.Folder,
             Copies = overlay?.Files.ToLookup(file => file.Copy),
+            WasReplaced = overlay?.WasReplaced,
+            CertificatesInUse = CertificatesInUse,
             IsOffline = IsOffline,
             OmitsUnusablePages = OmitsUnusablePages,
         };
@@ -323,6 +336,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             Overlay = overlay,
             InternalCa = reading.InternalCa,
             Files = [.. reading.Files],
+            EntryCounts = reading.EntryCounts,
             OmittedPages = [.. reading.OmittedPages],
             SkippedFiles = [.. reading.SkippedFiles],
             Warnings = [.. reading.Warnings],

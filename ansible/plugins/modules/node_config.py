@@ -17,6 +17,11 @@ options:
     description: The interface of that address.
     type: str
     default: ""
+  files:
+    description: The files that only a later configuration may publish, and not the node's start.
+    type: list
+    elements: str
+    default: []
   seeds:
     description: The addresses of all nodes.
     type: list
@@ -65,6 +70,8 @@ def list_own_lines(params):
     lines.append(f"ha.node.address = {json.dumps(params['address'])}")
     if params["interface"]:
         lines.append(f"ha.node.interface = {json.dumps(params['interface'])}")
+    # A start does not publish these files. They go out with the shared configuration.
+    lines += [f"# Deployed file: {path}" for path in sorted(params["files"])]
     return [*lines, f"ha.cluster.seeds = {json.dumps(params['seeds'])}", "ha.admin.apply.enabled = on"]
 
 
@@ -96,6 +103,7 @@ def main():
             **common.ARGUMENTS,
             "address": {"type": "str", "required": True},
             "interface": {"type": "str", "default": ""},
+            "files": {"type": "list", "elements": "str", "default": []},
             "seeds": {"type": "list", "elements": "str", "required": True},
         },
         supports_check_mode=True)

@@ -97,7 +97,7 @@ internal static partial class ReplacedRules
     /// <summary>Parses one assignment alone, with its substitutions replaced by their final values.</summary>
     private static IEnumerable<string> ParseItems(Assignment assignment, Lazy<ConfigObject?> variables)
     {
-        var resolved = Substitutions.Replace(assignment.ValueText, path =>
+        var resolved = Substitutions.Replace(assignment.ValueText, (path, _) =>
             (variables.Value?.Find(assignment.Prefix.Concat(path)) ?? variables.Value?.Find(path)) switch
             {
                 ConfigScalar scalar => HoconText.Quote(scalar.Text),

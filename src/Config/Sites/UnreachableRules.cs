@@ -77,7 +77,8 @@ internal sealed class UnreachableRules(NodeConfiguration services, ConfigObject 
         {
             if (i == route.SiteRuleCount)
                 ended ??= withoutContent;
-            var isForOthers = !mayChangeHost && FindRequiredHosts(rule.When) is { } hosts && !hosts.Exists(host => MayServe(site, host));
+            var isForOthers = !mayChangeHost && FindRequiredHosts(rule.When) is [_, ..] hosts
+                && !hosts.Exists(host => MayServe(site, host));
             Record(line, rule, ended ?? (isForOthers ? $"never applies, because its host is not a name of site {site.Name}" : null));
             mayChangeHost |= SetsHost(rule);
             if (rule is { When: null, Action: HttpAction.Allow or HttpAction.Deny or HttpAction.Redirect }

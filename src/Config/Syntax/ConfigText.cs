@@ -28,7 +28,7 @@ internal sealed class ConfigText(string text, ImmutableArray<string> lines, Immu
     /// <summary>The full paths of this file and of all that it includes.</summary>
     internal IEnumerable<string> Paths => Files.Select(file => file.FullPath).Concat(PastedPaths);
 
-    /// <summary>Values that take the place of environment variables, in all <see cref="Files"/>. Null values have no effect.</summary>
+    /// <summary>Values that take the place of environment variables, in all <see cref="Files"/>. Null means not set.</summary>
     internal Dictionary<string, string?> Variables { get; private init; } = [];
 
     internal HoconScanner Scanned => _scanned ??= HoconScanner.Scan(text);

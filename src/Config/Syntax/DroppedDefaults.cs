@@ -34,7 +34,7 @@ internal static class DroppedDefaults
 
     /// <summary>True if the value consists of substitutions that the configuration does not define. The environment has no lists.</summary>
     private static bool HasNoValue(Assignment assignment, ConfigText text, ConfigObject root) =>
-        string.IsNullOrWhiteSpace(Substitutions.Replace(assignment.BareValue, _ => ""))
+        string.IsNullOrWhiteSpace(Substitutions.Replace(assignment.BareValue, (_, _) => ""))
         && !Substitutions.FindPaths(assignment.BareValue).Any(path => root.Find(path) is not null || text.Defines(path));
 
     private static IEnumerable<string> TextsOf(ConfigValue value) =>

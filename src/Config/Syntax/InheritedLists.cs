@@ -67,7 +67,7 @@ internal static class InheritedLists
     }
 
     public static bool IsExtendedList(Assignment each) => each is { Path.Length: > 1, Extends: true }
-        && (each.Statement.Appends || Substitutions.Replace(each.ValueText, _ => "").TrimStart().StartsWith('['));
+        && (each.Statement.Appends || Substitutions.Replace(each.ValueText, (_, _) => "").TrimStart().StartsWith('['));
 
     public static bool IsPlaceholder(ConfigValue item) =>
         item is ConfigScalar scalar && scalar.Text.StartsWith(Placeholder, StringComparison.Ordinal);

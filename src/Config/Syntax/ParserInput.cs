@@ -45,8 +45,13 @@ internal sealed partial class ParserInput(ConfigText main, bool pastesIncludes)
         return Substitutions.Replace(text.Append(file.Text.AsSpan(done)).ToString(), FindVariable);
     }
 
-    private string? FindVariable(string[] path) =>
-        path is [var name] && main.Variables.GetValueOrDefault(name) is { } value ? HoconText.Quote(value) : null;
+    private string? FindVariable(string[] path, string opening)
+    {
+        if (path is not [var name] || !main.Variables.TryGetValue(name, out var value))
+            return null;
+        // Another name keeps the parser from reading this process's value.
+        return value is null ? $"{opening}{name}-of-the-cluster}}" : HoconText.Quote(value);
+    }
 
     private string FormatInclude(ConfigText file)
     {

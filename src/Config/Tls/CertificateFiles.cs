@@ -64,7 +64,7 @@ internal static class CertificateFiles
         try
         {
             var certificate = CertificateFactory.Parse(new PemPair(text, keyText), file.Text, key.Text);
-            certificate = PreferRenewedOriginal(reading, certificate);
+            certificate = KeepIfRejected(reading, PreferRenewedOriginal(reading, certificate));
             if (isPartOfConfiguration)
                 reading.RecordFingerprint(file.Path, certificate.Fingerprint, file.Text, DistinctName(file.Text));
             return certificate;
@@ -119,11 +119,19 @@ internal static class CertificateFiles
     }
 
     /// <summary>Returns the certificate that is now in the files of <paramref name="origin"/>, if it is a usable renewal.</summary>
-    public static TlsCertificate? FindRenewal(TlsCertificate origin) =>
-        File.Exists(origin.ChainFile) && !IsCurrent(origin) && Reload(origin, out _) is { } found
+    /// <param name="wasReplaced">See <see cref="ConfigOverlay.WasReplaced"/>.</param>
+    public static TlsCertificate? FindRenewal(TlsCertificate origin, Func<string, bool>? wasReplaced) =>
+        File.Exists(origin.ChainFile) && !IsCurrent(origin) && wasReplaced?.Invoke(origin.ChainFile) != true
+        && Reload(origin, out _) is { } found
         && CertificateComparison.IsRenewal(found, origin, DateTime.UtcNow)
             ? found
             : null;
+
+    private static TlsCertificate KeepIfRejected(ConfigReadContext reading, TlsCertificate loaded) =>
+        reading.CertificatesInUse?.GetValueOrDefault(loaded.ChainFile) is { } current && current.Fingerprint != loaded.Fingerprint
+        && CertificateComparison.FindRejection(loaded, current, DateTime.UtcNow) is not null
+            ? current
+            : loaded;
 
     // A revision holds a copy of each certificate, but tools such as certbot keep renewing the original.
     private static TlsCertificate PreferRenewedOriginal(ConfigReadContext reading, TlsCertificate loaded)
@@ -131,7 +139,7 @@ internal static class CertificateFiles
         if (OriginalOf(loaded.ChainFile) is not { } chain)
             return loaded;
         var origin = loaded with { ChainFile = chain, KeyFile = OriginalOf(loaded.KeyFile) ?? loaded.KeyFile };
-        return (FindRenewal(origin) ?? loaded) with { Origin = origin };
+        return (FindRenewal(origin, reading.WasReplaced) ?? loaded) with { Origin = origin };
 
         string? OriginalOf(string file) => reading.Copies?[Path.GetFullPath(file)].FirstOrDefault()?.Original;
     }

@@ -31,7 +31,9 @@ internal sealed class CertificateService : IDisposable
     /// Installs the stored certificates before returning. Create this service before the frontends open, so that they start with their
     /// certificates.
     /// </summary>
-    public CertificateService(Func<HostSettings> settings, NodeServices services, StateFile<string>? rootFingerprint)
+    /// <param name="wasReplaced">See <see cref="ConfigOverlay.WasReplaced"/>.</param>
+    public CertificateService(
+        Func<HostSettings> settings, NodeServices services, StateFile<string>? rootFingerprint, Func<string, bool> wasReplaced)
     {
         _settings = settings;
         var logger = services.Logs.CreateLogger("acme");
@@ -40,7 +42,10 @@ internal sealed class CertificateService : IDisposable
         _installer = new AcmeInstaller(_acme, services.Certificates);
         _renewer = new Renewer(_acme, WakeUp);
         RetryFailedOrders();
-        _watcher = new CertificateWatcher(services.Certificates, services.Problems, services.Time, services.Logs.CreateLogger("tls"));
+        _watcher = new CertificateWatcher(services.Certificates, services.Problems, services.Time, services.Logs.CreateLogger("tls"))
+        {
+            WasReplaced = wasReplaced,
+        };
         _internal = new InternalRenewer(services.Certificates, rootFingerprint, services.Problems, services.Logs.CreateLogger("tls"));
         _acme.Table.Applying += _installer.InstallChallenges;
         _acme.Table.WhenApplied = services.DataPlane.PingAsync;

@@ -20,6 +20,9 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
     private HashSet<(string, string)> _proxied = [];
     private bool _hasChanges;
 
+    /// <inheritdoc cref="Config.ConfigOverlay.WasReplaced"/>
+    public Func<string, bool>? WasReplaced { get; init; }
+
     /// <summary>Loads the files that have changed.</summary>
     public void Poll(NodeConfiguration settings)
     {
@@ -53,7 +56,10 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
         var lists = settings.RevocationFiles.Where(each => each.Original is null);
         _lists = [.. lists.Select(each => new WatchedFiles<RevocationFile>(each, each.Path))];
         live.ClearRevocationFiles();
-        problems.Clear(ProblemKind.CertificateFile, _ => true);
+        problems.Clear(ProblemKind.CertificateFile, file => !_watched.Exists(each => IsKept(each.Configured, file)));
+
+        static bool IsKept(TlsCertificate configured, string file) =>
+            configured.ChainFile == file && !CertificateFiles.IsCurrent(configured);
     }
 
     private ImmutableDictionary<(string, string), TlsCertificate> ListCurrent(bool isProxied) => _watched
@@ -92,7 +98,7 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
         if (watched.Configured.Origin is { } origin)
         {
             // A renewal is served here even while it cannot be published. Any other change takes effect only through a revision.
-            Replace(watched, CertificateFiles.FindRenewal(origin) ?? watched.Current);
+            Replace(watched, CertificateFiles.FindRenewal(origin, WasReplaced) ?? watched.Current);
             return;
         }
 
@@ -111,12 +117,12 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
             return;
         }
 
-        // A reload does not notice the page's file, so it could not overrule a refusal.
+        // The page's file is not a part of the configuration, so no command could overrule a refusal.
         var isOnlyForPage = ReferenceEquals(watched.Configured, _settings!.PageCertificate);
-        if (!isOnlyForPage && CertificateComparison.FindDefect(loaded, watched.Current, now) is { } defect)
+        if (!isOnlyForPage && CertificateComparison.FindRejection(loaded, watched.Current, now) is { } rejection)
         {
             watched.LoadAt = now < loaded.NotBefore ? loaded.NotBefore : watched.Current.NotAfter;
-            Report(file, $"The changed certificate {file} {defect}. The previous certificate stays in use until a reload or restart.");
+            Report(file, rejection);
             return;
         }
 

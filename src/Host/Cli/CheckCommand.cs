@@ -39,7 +39,8 @@ internal static class CheckCommand
         using var loader = NodeLoader.CreateReadOnly(SourceOf(file, piped), stateFolder);
         loader.AcceptsOtherFile = true;
         loader.HasPeers = RunningRelease.HasUnconfiguredPeers;
-        var result = loader.Load(new HaConfigReader(interfaces, Environment.MachineName)).RefuseUndecided();
+        var reader = new HaConfigReader(interfaces, Environment.MachineName);
+        var result = loader.Load(reader).RefuseUndecided();
         if (result.Own is { } own && ApplyReader.ReadClusterName(own.Root) is { } name && loader.StoreOf(name)?.IsPermitted() == false)
         {
             errors.WriteLine($"note: this account may not read the revisions in {stateFolder}, so only {file} was checked; run it as root");
@@ -57,9 +58,8 @@ internal static class CheckCommand
         {
             var revision = loader.StoreOf(settings.Cluster.Name)!.History.Head.Number;
             errors.WriteLine($"note: checked with cluster revision {revision} from {stateFolder}; only local keys are read from {file}");
-            var changes = loader.StoreOf(settings.Cluster.Name)!.FindChangedFiles(result);
-            foreach (var changed in new[] { changes.Message, changes.ConflictMessage }.OfType<string>())
-                errors.WriteLine($"note: {changed}");
+            if (!ValidateChangedFiles(loader.StoreOf(settings.Cluster.Name)!, result, reader, errors))
+                return ExitStatus.BadConfiguration;
             foreach (var dropped in FindDroppedDefaults(loader.StoreOf(settings.Cluster.Name)!, result.Overlay))
                 errors.WriteLine($"note: {dropped}");
         }
@@ -114,6 +114,27 @@ internal static class CheckCommand
     private static ConfigSource SourceOf(string file, ConfigText? piped) =>
         piped is null ? ConfigSource.FromFile(file) : ConfigSource.FromText(file, piped);
 
+    /// <summary>Validates the revision with the files that a reload would publish. Returns false after writing their errors.</summary>
+    private static bool ValidateChangedFiles(RevisionStore store, ConfigResult running, HaConfigReader reader, TextWriter errors)
+    {
+        var changes = store.FindChangedFiles(running);
+        List<string> faults = [.. changes.Refusals.Values];
+        try
+        {
+            if (changes.Publishable.Concat(changes.Conflicts).ToList() is [_, ..] files)
+                faults.AddRange(ListErrors(reader.ReadDocument(running.Own!, store.Preview(running.Overlay!, files), revision: 1)));
+        }
+        catch (Exception e) when (RevisionException.IsExpected(e))
+        {
+            faults.Add(e.Message);
+        }
+
+        string?[] notes = [changes.PendingMessage, changes.ConflictMessage, changes.OutdatedMessage, .. changes.Rejected.Values];
+        foreach (var line in faults.Count > 0 ? faults : notes.OfType<string>().Select(note => $"note: {note}"))
+            errors.WriteLine(FileCopies.ShowOriginalPaths(line));
+        return faults.Count == 0;
+    }
+
     private static IEnumerable<string> FindDroppedDefaults(RevisionStore store, ConfigOverlay overlay) =>
         store.ReadBundle(store.History.Head.Bundle)?.Text is { } text
             ? DroppedDefaults.FindWarnings(ConfigLoader.FromText($"revision {store.History.Head.Number}", text), overlay.Written)
@@ -133,12 +154,14 @@ internal static class CheckCommand
     /// <summary>Returns null after writing the errors of the configuration, or of the TLS contexts that a node builds from it.</summary>
     private static HostSettings? Validate(ConfigResult result, TextWriter errors)
     {
-        var messages = result.Settings is null
-            ? result.Errors.Select(error => $"{error}").ToList()
-            : TlsValidation.BuildContexts(result.Settings.Services).Where(error => !result.SkippedFiles.Any(error.EndsWith)).ToList();
+        var messages = ListErrors(result);
         messages.ForEach(errors.WriteLine);
         return messages.Count == 0 ? result.Settings : null;
     }
+
+    private static List<string> ListErrors(ConfigResult result) => result.Settings is null
+        ? [.. result.Errors.Select(error => $"{error}")]
+        : [.. TlsValidation.BuildContexts(result.Settings.Services).Where(error => !result.SkippedFiles.Any(error.EndsWith))];
 
     private static int ReportSuccess(string file, HostSettings settings, TextWriter output)
     {

@@ -60,10 +60,22 @@ internal static class UpgradeTrialCommand
             .. TlsValidation.BuildContexts(settings.Services),
             .. Privileges.OfThisProcess().FindMissing(settings),
             .. StoredState.FindUnreadableFiles(StateFolder.PathOf(""), settings.Cluster.Name),
+            .. FindPendingFiles(loader.StoreOf(settings.Cluster.Name), result),
         ];
         if (TryWorker(settings) is { } failure)
             problems.Add(failure);
         return problems;
+    }
+
+    /// <summary>The next start would publish them, although the operator may not have finished.</summary>
+    private static IEnumerable<string> FindPendingFiles(RevisionStore? store, ConfigResult result)
+    {
+        var changes = store?.FindChangedFiles(result) ?? new FileChanges();
+        if (DeployedFiles.Exclude(changes.Edited.Concat(changes.Conflicts), result) is [_, ..] pending)
+        {
+            yield return $"Changed but not in effect: {FileChanges.NamesOf(pending)}. Before the upgrade, publish the change with "
+                + "haactors reload or config publish FILE, or discard it with haactors config fetch FILE.";
+        }
     }
 
     private static string? TryWorker(HostSettings settings)

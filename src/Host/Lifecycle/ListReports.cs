@@ -12,13 +12,23 @@ internal static class ListReports
 {
     public static void Connect(WorkerProxy proxy, Reloader reloader, NodeProblems problems)
     {
+        IReadOnlyList<string> changedLists = [];
         reloader.Lists = proxy;
+        reloader.Reloaded += _ => ReportEmptyLists();
+        ReportEmptyLists();
         proxy.ListOptions = new ListOptions
         {
             KeepsContent = () => (reloader.Incoming ?? reloader.Current).Admin.HaproxySocket?.Level == PbmLevel.Admin,
             OriginalOf = file => Path.GetFullPath(FileCopies.ShowOriginalPaths(file)),
-            Report = changed => Report(changed, isMember: reloader.Current.Admin.Apply is not null, problems),
+            Report = changed =>
+            {
+                changedLists = changed;
+                Report(changed, isMember: reloader.Current.Admin.Apply is not null, problems);
+                ReportEmptyLists();
+            },
         };
+
+        void ReportEmptyLists() => EmptyListReports.Update(reloader.Loaded, changedLists, problems);
     }
 
     private static void Report(IReadOnlyList<string> changed, bool isMember, NodeProblems problems)

@@ -148,7 +148,10 @@ internal static partial class NodeProcess
                 parts.Restore(inherited);
             services.Relay.IdleGrace = reloader.Current.Cluster.DownAfter;
             services.Relay.NodeLeft += node => connections.OnNodeLeft(node.Name);
-            using var certificates = new CertificateService(() => reloader.Current, services, state.OpenRootFingerprint());
+            using var certificates = new CertificateService(
+                () => reloader.Current, services, state.OpenRootFingerprint(),
+                file => reloader.Loaded.Overlay?.WasReplaced?.Invoke(file) == true);
+            reloader.Certificates = services.Certificates;
             state.AddFlush(certificates.Flush);
             reloader.FoundNoChange += certificates.RetryFailedOrders;
             foreach (var ban in banFile?.Load() ?? [])

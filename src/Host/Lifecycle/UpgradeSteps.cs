@@ -46,6 +46,6 @@ internal sealed class UpgradeSteps(NodeParts parts, UpgradeArrival? arrival, ILo
         var agent = new UpgradeAgent(upgrader, pause, parts.Reloader, rollouts, arrival?.Handoff, logger);
         admin.AcceptUpgrades(agent.RunAsync, upgrader.Libraries.RunAsync);
         rollouts.AcceptUpgrades(agent);
-        _ = arrival?.CompleteAsync(pause, agent.End, logger);
+        _ = arrival?.CompleteAsync(pause, agent.End, rollouts.ListOutdatedFilesAsync, logger);
     }
 }

@@ -70,6 +70,14 @@ internal sealed class ChangesSince012(ConfigResult read) : ReleaseChanges("0.12"
 
     private Change[] ListFileChanges() =>
     [
+        new(
+            from file in Read.Overlay?.Files ?? [] where Read.EntryCounts.ContainsKey(file.Copy) select file.Original,
+            "shared files are no longer merged, and a start publishes changed ones. A job that rewrites a quickly changing list on "
+                + "several nodes needs haactors config publish FILE instead of a reload"),
+        new(
+            Services.Frontends.SelectMany(each => each.Tls?.Certificates ?? []).Where(each => each.IsFromFiles)
+                .Select(each => (each.Origin ?? each).ChainFile),
+            "a certificate from another private CA needs haactors config publish FILE; a reload keeps the previous one"),
     ];
 
     private Change[] ListStatusChanges() =>

@@ -16,6 +16,8 @@ internal abstract class ReleaseChanges(string previous, ConfigResult read)
 
     protected NodeConfiguration Services => Settings.Services;
 
+    protected ConfigResult Read => read;
+
     private string Previous => previous;
 
     /// <summary>Returns one line for each later change that applies, with the first sites, backends or VIPs that it affects.</summary>

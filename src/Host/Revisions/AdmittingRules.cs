@@ -12,6 +12,25 @@ internal static partial class AdmittingRules
     /// <summary>Returns each list with the path of the value that names it.</summary>
     public static IEnumerable<(string Key, string Name, FileKind Kind)> FindLists(IReadOnlyList<WrittenValue> values)
     {
+        var uses = ListUses(values);
+        var blockLists = FindBlockLists(values, uses);
+        return from use in uses
+               let mayAdmit = !RequestProperty().IsMatch(use.Test.Words[0]) && !blockLists.Contains(use.Name)
+               where use.Admits ?? mayAdmit
+               select (use.Test.Key, use.Name, use.Kind);
+    }
+
+    /// <summary>Returns the names of the lists whose entries are refused.</summary>
+    public static HashSet<string> FindBlockLists(IReadOnlyList<WrittenValue> values) => FindBlockLists(values, ListUses(values));
+
+    private static HashSet<string> FindBlockLists(IReadOnlyList<WrittenValue> values, List<Use> uses) =>
+    [
+        .. uses.Where(use => use is { Refuses: true, Admits: false }).Select(use => use.Name),
+        .. values.Where(value => BlockListKey().IsMatch(value.Path)).Select(value => value.Value),
+    ];
+
+    private static List<Use> ListUses(IReadOnlyList<WrittenValue> values)
+    {
         var acls = values.Where(value => value.Path.Contains(Acls, StringComparison.Ordinal))
             .ToLookup(value => value.Path.Split(Acls)[^1].Split('[')[0]);
         var tests = (from rule in values
@@ -19,17 +38,14 @@ internal static partial class AdmittingRules
                      let words = RuleTokenizer.Scan(rule.Value)
                      from test in ListTests(rule.Path, words[RuleTokenizer.FindCondition(words)..], acls)
                      select (Rule: words, Test: test)).ToList();
-        var uses = (from each in tests
-                    from list in ListFiles(each.Test.Words)
-                    let blocks = SetsBlockingFlag(each.Rule, tests) || SelectsRefusingBackend(each.Rule, values)
-                    let admits = blocks ? each.Test.IsNegated : Admits(each.Rule, each.Test)
-                    select (each.Test, list.Name, list.Kind, Action: each.Rule[0].Value, Admits: admits)).ToList();
-        var blockLists = uses.Where(use => use is { Action: "deny" or "reject", Admits: false }).Select(use => use.Name)
-            .Concat(values.Where(value => BlockListKey().IsMatch(value.Path)).Select(value => value.Value)).ToHashSet();
-        return from use in uses
-               let mayAdmit = !RequestProperty().IsMatch(use.Test.Words[0]) && !blockLists.Contains(use.Name)
-               where use.Admits ?? mayAdmit
-               select (use.Test.Key, use.Name, use.Kind);
+        return
+        [
+            .. from each in tests
+               from list in ListFiles(each.Test.Words)
+               let blocks = SetsBlockingFlag(each.Rule, tests) || SelectsRefusingBackend(each.Rule, values)
+               let admits = blocks ? each.Test.IsNegated : Admits(each.Rule, each.Test)
+               select new Use(each.Test, list.Name, list.Kind, admits, blocks || IsRefusal(each.Rule)),
+        ];
     }
 
     /// <summary>Whether a rule sets a variable that other rules use only to refuse the clients that have it.</summary>
@@ -49,9 +65,12 @@ internal static partial class AdmittingRules
             return false;
         var key = $"ha.backends.{name.Value}.rules";
         var first = values.Where(value => value.Path.StartsWith(key, StringComparison.Ordinal) && RuleKey().IsMatch(value.Path)).Take(1);
-        return first.Select(value => RuleTokenizer.Scan(value.Value)).Any(words => RuleTokenizer.FindCondition(words) == words.Length
-            && words is [{ Value: "deny" }, ..] or [{ Value: "return" }, { Value: ['4' or '5', ..] }, ..]);
+        return first.Select(value => RuleTokenizer.Scan(value.Value))
+            .Any(words => RuleTokenizer.FindCondition(words) == words.Length && IsRefusal(words));
     }
+
+    private static bool IsRefusal(Match[] rule) =>
+        rule is [{ Value: "deny" or "reject" }, ..] or [{ Value: "return" }, { Value: ['4' or '5', ..] }, ..];
 
     /// <summary>Null if the action does not show it, as with <c>use-backend</c>.</summary>
     private static bool? Admits(Match[] rule, Test test) => rule[0].Value.Replace('_', '-') switch
@@ -143,4 +162,7 @@ internal static partial class AdmittingRules
 
     /// <param name="Key">The path of the rule or ACL that has the test.</param>
     private sealed record Test(string Key, string[] Words, bool IsNegated);
+
+    /// <param name="Refuses">True if the rule refuses the clients that it matches.</param>
+    private sealed record Use(Test Test, string Name, FileKind Kind, bool? Admits, bool Refuses);
 }

@@ -117,6 +117,7 @@ internal sealed record ConfigBundle(
         {
             Files = [.. from set in FileSets from file in set.Value select new CopiedFile(file.Path, folderOf(set.Key) + file.Path)],
             InternalRoot = InternalRoot,
+            WasReplaced = Logs is { } logs ? logs.WasReplaced : null,
         };
 
         string Relocate(string path, string text) => References.TryGetValue(path, out var reference)

@@ -1,6 +1,6 @@
 namespace HaActors.Host.Revisions;
 
-/// <summary>A <c>config apply</c>. Its files also replace what earlier deployments have changed, through whichever node.</summary>
+/// <summary>A <c>config apply</c>. It also sends the unchanged files that earlier deployments have outdated.</summary>
 /// <param name="ExportedAt">The number of the revision from which its text was exported, or null.</param>
 internal sealed record Deployment(int? ExportedAt)
 {
@@ -17,7 +17,6 @@ internal sealed record Deployment(int? ExportedAt)
     /// An export stands for the cluster's files as they were then, so an unchanged file undoes nothing before it. The exception is the
     /// file of a deployment that was rolled back.
     /// </summary>
-    /// <param name="isRepeated">See <see cref="FileLog.HasRolledBack"/>.</param>
-    public bool Overrides(ChangeCause cause, OriginalFile file, bool isRepeated) =>
-        cause.Deployed is not null && (!IsExport || file.IsChanged || cause.Revision > ExportedAt || (isRepeated && cause.IsRolledBack));
+    public bool Overrides(ChangeCause cause, OriginalFile file, FileLog log) => cause.Deployed is not null
+        && (!IsExport || file.IsChanged || cause.Revision > ExportedAt || (cause.IsRolledBack && log.HasRolledBack(file.Seen)));
 }

@@ -1,62 +1,43 @@
 using System.Net;
-using System.Text;
+using System.Security.Cryptography;
 using HaActors.Config.Routing;
 using HaActors.Net.Files;
 
 namespace HaActors.Host.Revisions;
 
-/// <param name="Key">A user, network or other pattern. Empty for a comment or a blank line.</param>
-/// <param name="Value">A user's hash, or the value in a map. Otherwise empty.</param>
-/// <param name="Bytes">The line with one character per byte, so that a merge keeps its encoding.</param>
-internal sealed record EntryLine(string Key, string Value, string Bytes)
-{
-    public string Entry => Value.Length == 0 ? Key : $"{Key}\n{Value}";
-}
-
-/// <summary>The entries of a password file or list.</summary>
+/// <summary>
+/// The entries of a list, map, password file or CA file. Each has a key, such as a user or network, and may have a value, such as a hash.
+/// </summary>
 internal sealed class EntryFile
 {
-    // The first line of each key, and the number of further lines for each entry.
-    private readonly Dictionary<string, EntryLine> _entries;
-    private readonly Dictionary<string, int> _repeats = [];
+    // The first line of a key counts.
+    private readonly Dictionary<string, string> _values = [];
 
     public EntryFile(FileKind kind, byte[] content)
     {
         Kind = kind;
-        Content = content;
-        var narrow = content.Contains((byte)0) ? Encoding.UTF8.GetBytes(FileText.Decode(content)) : content;
-        var lines = FileText.Normalize(Encoding.Latin1.GetString(narrow)).TrimEnd('\n').Split('\n');
-        Lines = [.. lines.Select(line => Parse(kind, line))];
-        _entries = new(lines.Length);
-        foreach (var line in Lines)
-        {
-            if (line.Key.Length > 0 && !_entries.TryAdd(line.Key, line))
-                _repeats[line.Entry] = _repeats.GetValueOrDefault(line.Entry) + 1;
-        }
+        var entries = kind == FileKind.Authorities
+            ? ListCertificates(content).Select(name => (name, ""))
+            : FileText.Decode(content).Split('\n').Select(line => Parse(kind, line.Trim()));
+        foreach (var (key, value) in entries)
+            _values.TryAdd(key, value);
+        _values.Remove("");
     }
 
     public FileKind Kind { get; }
 
-    public byte[] Content { get; }
-
-    public IReadOnlyList<EntryLine> Lines { get; }
-
-    public IEnumerable<string> Keys => _entries.Keys;
+    public IEnumerable<string> Keys => _values.Keys;
 
     /// <summary>What an operator can revoke: each key, and each key together with its value.</summary>
-    public IEnumerable<string> Grants => Keys.Concat(_entries.Values.Where(line => line.Value.Length > 0).Select(line => line.Entry));
+    public IEnumerable<string> Grants => Keys.Concat(_values.Where(each => each.Value.Length > 0).Select(each => EntryOf(each.Key)));
 
-    public static byte[] Join(IEnumerable<EntryLine> lines) =>
-        Encoding.Latin1.GetBytes(string.Concat(lines.Select(line => $"{line.Bytes}\n")));
+    public bool Has(string key) => _values.ContainsKey(key);
 
-    public bool Has(string key) => _entries.ContainsKey(key);
-
-    public EntryLine? Find(string key) => _entries.GetValueOrDefault(key);
-
-    public int Count(EntryLine line) => (Find(line.Key)?.Value == line.Value ? 1 : 0) + _repeats.GetValueOrDefault(line.Entry);
+    /// <summary>The key together with its value, as <see cref="FileLog"/> has it. Without a value, that is the key.</summary>
+    public string EntryOf(string key) => _values.GetValueOrDefault(key) is { Length: > 0 } value ? $"{key}\n{value}" : key;
 
     /// <summary>True if both files have the same value for the key, or both lack it.</summary>
-    public bool HasSame(string key, EntryFile? other) => Find(key)?.Value == other?.Find(key)?.Value;
+    public bool HasSame(string key, EntryFile? other) => _values.GetValueOrDefault(key) == other?._values.GetValueOrDefault(key);
 
     /// <summary>Returns the keys that only one file has, or whose values differ.</summary>
     public IEnumerable<string> ListDifferences(EntryFile other) =>
@@ -70,23 +51,35 @@ internal sealed class EntryFile
             && network.TryFormat(canonical, out var length) && canonical[..length].SequenceEqual(text);
     }
 
-    /// <summary>An invalid line is an entry too, so that it reaches the validation.</summary>
-    private static EntryLine Parse(FileKind kind, string bytes)
+    /// <summary>The key of a comment is empty. An invalid line is an entry, which the validation rejects.</summary>
+    private static (string Key, string Value) Parse(FileKind kind, string line) => kind switch
     {
-        var needsDecoding = bytes.AsSpan().ContainsAnyExceptInRange(' ', '~');
-        var text = (needsDecoding ? FileText.Decode(Encoding.Latin1.GetBytes(bytes)) : bytes).Trim();
-        return kind switch
+        _ when line.StartsWith('#') => ("", ""),
+        FileKind.Passwords when line.Split(':') is [{ Length: > 0 } user, var hash, ..] => (user, hash),
+        // The line may be a plain password, which no message may quote.
+        FileKind.Passwords when line.Length > 0 => ("an invalid line", line),
+        FileKind.AllowList or FileKind.List when IsCanonicalNetwork(line) => (line, ""),
+        FileKind.AllowList or FileKind.List when NetworkListReader.TryParseLine(line, out var network) => ($"{network}", ""),
+        FileKind.KeyMap when line.Split([' ', '\t'], 2) is [var key, var value] => (key, value.Trim()),
+        FileKind.UserMap when line.Split([' ', '\t'], 3, StringSplitOptions.RemoveEmptyEntries) is [var user, var host, ..] =>
+            (user.ToLowerInvariant(), host),
+        _ => (line, ""),
+    };
+
+    private static List<string> ListCertificates(byte[] content)
+    {
+        const string Name = "CA file";
+        const int ThumbprintLength = 16;
+        List<string> names = [];
+        try
         {
-            _ when text.StartsWith('#') => new("", "", bytes),
-            FileKind.Passwords when text.Split(':') is [{ Length: > 0 } user, var hash, ..] => new(user, hash, bytes),
-            // The line may be a plain password, which no message may quote.
-            FileKind.Passwords when text.Length > 0 => new("an invalid line", text, bytes),
-            FileKind.AllowList when IsCanonicalNetwork(text) => new(text, "", bytes),
-            FileKind.AllowList when NetworkListReader.TryParseLine(text, out var network) => new($"{network}", "", bytes),
-            FileKind.KeyMap when text.Split([' ', '\t'], 2) is [var key, var value] => new(key, value.Trim(), bytes),
-            FileKind.UserMap when text.Split([' ', '\t'], 3, StringSplitOptions.RemoveEmptyEntries) is [var user, var host, ..] =>
-                new(user.ToLowerInvariant(), host, bytes),
-            _ => new(text, "", bytes),
-        };
+            new FileSnapshot(new() { [Name] = content }).Replay(() =>
+                names.AddRange(PemText.ReadCertificates(Name).Select(each => $"{each.Subject} [{each.Thumbprint[..ThumbprintLength]}]")));
+            return names;
+        }
+        catch (Exception e) when (e is InputFileException or CryptographicException)
+        {
+            return ["an invalid certificate"];
+        }
     }
 }

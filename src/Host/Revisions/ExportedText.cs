@@ -33,8 +33,7 @@ internal sealed partial record ExportedText(string Header, int Number, string Id
         var overridden = WrittenValue.FromTree(values).Where(value => value.Value != "{ }")
             .ExceptBy(effective, value => (value.Path, value.Value)).Select(value => value.Path.Split('[')[0]).ToHashSet();
         var source = bundle.Text is null ? null : ConfigLoader.FromText("", bundle.Text).WithVariables(bundle.Variables ?? []);
-        // The text is kept although this node gives a variable another value, unless a value of the cluster would be lost.
-        if (source is not null && (bundle.Variables is not null || TextVariables.AreNew(source, store)))
+        if (source is not null && bundle.Variables is not null)
             values = ConfigTree.Parse(source, []) ?? values;
         return HeaderOf(head) + SourceText.Write(values, source, path => overridden.Contains(string.Join('.', path)));
     }

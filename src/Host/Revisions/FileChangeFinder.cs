@@ -10,7 +10,7 @@ internal sealed class FileChangeFinder(RevisionStore store)
 {
     private readonly Lock _lock = new();
     private readonly OriginalFiles _originals = new(store);
-    private readonly FileMerger _merger = new(store);
+    private readonly ConflictFinder _conflicts = new(store);
 
     // A stale certificate is examined at every synchronization, and loading it takes milliseconds.
     private readonly Dictionary<string, LoadedCertificate> _loaded = [];
@@ -23,14 +23,20 @@ internal sealed class FileChangeFinder(RevisionStore store)
             return new FileChanges();
         lock (_lock)
         {
-            var files = _merger.Merge(_originals.Compare(overlay.Id), overlay.Id, deployment).ToDictionary(file => file.Path);
+            // The files of a trial are not the cluster's version yet.
+            var head = store.History.Head.Bundle;
+            var bundle = store.Versions.FindManifest(head) is null ? overlay.Id : head;
+            var files = _conflicts.Examine(_originals.Compare(bundle), bundle, deployment).ToDictionary(file => file.Path);
+            var (shared, folders, _, _) = store.Versions.FindManifest(bundle)!;
+            if (deployment is not null)
+                RepeatRemovals(files, folders);
             var changes = new FileChanges { All = [.. files.Values] };
             foreach (var unused in _loaded.Keys.Except(files.Keys).ToList())
                 _loaded.Remove(unused);
 
             var certificates = TlsCertificate.ListFileBased(services).Select(each => each.Origin).OfType<TlsCertificate>()
                 .DistinctBy(copy => copy.ChainFile).ToList();
-            foreach (var copy in certificates)
+            foreach (var copy in certificates.Where(copy => files.ContainsKey(copy.ChainFile)))
                 AddCertificate(changes, copy, [.. PathsOf(copy).Where(files.ContainsKey).Select(path => files[path])]);
 
             // This node's file for a key in its ha.node.local-keys is not meant for the others.
@@ -38,7 +44,7 @@ internal sealed class FileChangeFinder(RevisionStore store)
             var copies = overlay.Files.ToLookup(file => file.Original, file => file.Copy);
             var local = inUse.Select(file => Path.GetFullPath(file)).Where(path => !copies[path].Any(inUse.Contains));
             var others = files.Values.ExceptBy(certificates.SelectMany(PathsOf), file => file.Path).ToList();
-            changes.Whole.AddRange(others.Where(file => deployment?.Publishes(file.Path) == true && copies.Contains(file.Path))
+            changes.Whole.AddRange(others.Where(file => deployment?.Publishes(file.Path) == true && shared.Contains(file.Path))
                 .ExceptBy(services.RevocationFiles.Select(copy => copy.Original), file => file.Path));
             foreach (var file in others.Except(changes.Whole).ExceptBy(local, file => file.Path))
             {
@@ -47,11 +53,9 @@ internal sealed class FileChangeFinder(RevisionStore store)
                     changes.Renewed.Add(file);
                 else if (file.State is OriginalState.Stale or OriginalState.Diverged && lists.Any(RevocationFiles.HasOutdatedOriginal))
                     changes.Stale.Add(file with { IsSuperseded = true });
-                else if (file.Merged is not null)
-                    changes.Edited.Add(file);
-                else if (file.Conflict is not null || (file.State == OriginalState.Diverged && file.Kind.GrantsAccess()))
-                    changes.Conflicts.Add(file);
-                else if (!copies.Contains(file.Path) && (file.IsChanged || IsRepeated(file)))
+                else if (file.IsResent || (file.IsChanged && file.Kind.HasEntries()))
+                    (file.Undone.Length > 0 ? changes.Conflicts : changes.Edited).Add(file);
+                else if (!shared.Contains(file.Path) && (file.IsChanged || IsRepeated(file)))
                     AddNewCertificate(changes, file);
                 else if (file.State == OriginalState.Stale)
                     changes.Stale.Add(file);
@@ -106,6 +110,19 @@ internal sealed class FileChangeFinder(RevisionStore store)
         }
     }
 
+    /// <summary>A deployment repeats the removal of a certificate after its rollback. The log has an empty digest for that.</summary>
+    private void RepeatRemovals(Dictionary<string, OriginalFile> files, string[] folders)
+    {
+        var removed = from folder in folders
+                      where files.Values.Any(file => file.Digest.Length > 0 && ConfigBundle.IsInFolder(file.Path, folder))
+                      from file in files.Values
+                      where file.Digest.Length == 0 && ConfigBundle.IsInFolder(file.Path, folder)
+                      where store.Versions.Logs.Of(file.Path).HasRolledBack("")
+                      select file;
+        foreach (var file in removed.ToList())
+            files[file.Path] = file with { State = OriginalState.Removed };
+    }
+
     /// <param name="pair">The chain and, if it is a separate file, the key.</param>
     private void AddCertificate(FileChanges changes, TlsCertificate copy, List<OriginalFile> pair)
     {
@@ -120,9 +137,10 @@ internal sealed class FileChangeFinder(RevisionStore store)
         var now = DateTime.UtcNow;
         var (_, found, reason) = Load(copy, string.Join(' ', pair.Select(file => file.Digest)));
         var isSuperseded = found is not null && copy.Renews(found);
-        var isOldCopy = isSuperseded && pair[0].State == OriginalState.Diverged;
+        var wasReplaced = pair[0].State != OriginalState.InSync && store.Versions.Logs.WasReplaced(copy.ChainFile);
+        var isOldCopy = (isSuperseded || wasReplaced) && pair[0].State == OriginalState.Diverged;
         // A renewal counts even if the file has not changed, so that a rollback does not leave the cluster with an expiring certificate.
-        if (found is not null && CertificateComparison.IsRenewal(found, copy, now))
+        if (found is not null && !wasReplaced && CertificateComparison.IsRenewal(found, copy, now))
             changes.Renewed.AddRange(pair);
         else if (isOldCopy || !pair.Exists(file => file.IsChanged))
             changes.Stale.Add(pair[0] with { KeyFile = copy.KeyFile, IsSuperseded = isSuperseded });
@@ -130,10 +148,10 @@ internal sealed class FileChangeFinder(RevisionStore store)
             Refuse(changes, copy.ChainFile, reason);
         else if (CertificateComparison.FindInvalidity(found, now) is { } invalidity)
             Refuse(changes, copy.ChainFile, $"{copy.ChainFile} {invalidity}");
-        else if (found.NotBefore >= copy.NotBefore && CertificateComparison.IsSafeReplacement(found, copy, now))
+        else if (CertificateComparison.FindRejection(found, copy, now) is { } rejection)
+            changes.Rejected[pair[0] with { KeyFile = copy.KeyFile }] = rejection;
+        else if (!wasReplaced && found.NotBefore >= copy.NotBefore && CertificateComparison.IsSafeReplacement(found, copy, now))
             changes.Renewed.AddRange(pair);
-        else if (pair.Exists(file => file.State == OriginalState.Diverged) && CertificateComparison.IsPlaceholder(found, copy))
-            changes.Conflicts.AddRange(pair.Where(file => file.State != OriginalState.InSync));
         else
             changes.Edited.AddRange(pair);
     }

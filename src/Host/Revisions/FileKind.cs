@@ -1,17 +1,22 @@
 using System.Text.RegularExpressions;
 using HaActors.Config;
-using HaActors.Config.Syntax;
 
 namespace HaActors.Host.Revisions;
 
 /// <summary>How the configuration uses a file. If it has several uses, the later member counts.</summary>
 internal enum FileKind
 {
+    /// <summary>A file without entries, such as a certificate or an error page.</summary>
+    Opaque,
+
     /// <summary>A list or map, whose entries may appear in messages.</summary>
     List,
 
-    /// <summary>A file without entries, or one that may hold secrets.</summary>
-    Opaque,
+    /// <summary>A list or map that may hold secrets.</summary>
+    SecretList,
+
+    /// <summary>The certificates of trusted CAs.</summary>
+    Authorities,
 
     /// <summary>A list of networks that admits clients.</summary>
     AllowList,
@@ -32,20 +37,46 @@ internal enum FileKind
 internal static partial class FileKinds
 {
     /// <summary>Whether an entry that returns by mistake gives a client access.</summary>
-    public static bool GrantsAccess(this FileKind kind) => kind >= FileKind.AllowList;
+    public static bool GrantsAccess(this FileKind kind) => kind >= FileKind.Authorities;
+
+    public static bool HasEntries(this FileKind kind) => kind != FileKind.Opaque;
 
     /// <summary>Returns the kinds by original path.</summary>
     public static Dictionary<string, FileKind> Of(ConfigBundle bundle)
     {
         if (bundle.References.Count == 0)
             return [];
-        return Of(bundle.ToOverlay("", _ => "").Written, key => bundle.References.GetValueOrDefault(key)?.Names ?? []);
+        return Of(ListValues(bundle), key => bundle.References.GetValueOrDefault(key)?.Names ?? []);
     }
 
-    /// <param name="namesOf">Returns the file names in the value of a key, each with its original path.</param>
-    private static Dictionary<string, FileKind> Of(ConfigObject root, Func<string, IEnumerable<KeyValuePair<string, string>>> namesOf)
+    /// <inheritdoc cref="Of(ConfigBundle)"/>
+    public static Dictionary<string, FileKind> Of(ConfigResult read)
     {
-        var values = WrittenValue.FromTree(root).ToList();
+        var files = read.Files.ToLookup(file => file.Key, file => read.OriginalOf(file.File));
+        return Of(read.Written, key => files[key].Select(path => KeyValuePair.Create(path, path)));
+    }
+
+    /// <summary>Returns the paths of the block lists and revocation lists.</summary>
+    public static HashSet<string> ListBlocking(ConfigBundle bundle)
+    {
+        var lists = AdmittingRules.FindBlockLists(ListValues(bundle));
+        return
+        [
+            .. from reference in bundle.References
+               from name in reference.Value.Names
+               where lists.Contains(name.Key) || LastKeyOf(reference.Key) is "client-crl" or "crl-file"
+               select name.Value,
+        ];
+    }
+
+    private static List<WrittenValue> ListValues(ConfigBundle bundle) => [.. WrittenValue.FromTree(bundle.ToOverlay("", _ => "").Written)];
+
+    private static string LastKeyOf(string path) => path.Split('.')[^1].Split('[')[0];
+
+    /// <param name="namesOf">Returns the file names in the value of a key, each with its original path.</param>
+    private static Dictionary<string, FileKind> Of(
+        IReadOnlyList<WrittenValue> values, Func<string, IEnumerable<KeyValuePair<string, string>>> namesOf)
+    {
         var admitting = AdmittingRules.FindLists(values).ToLookup(list => (list.Key, list.Name), list => list.Kind);
         var uses = from value in values
                    from name in namesOf(value.Path)
@@ -56,7 +87,7 @@ internal static partial class FileKinds
 
     private static FileKind Classify(WrittenValue value, string name)
     {
-        var key = value.Path.Split('.')[^1].Split('[')[0];
+        var key = LastKeyOf(value.Path);
         if (value.Value != name)
             return ClassifyInRule(value.Value, name);
         if (key == "password-file" || value.Path.StartsWith("ha.userlists.", StringComparison.Ordinal))
@@ -65,6 +96,8 @@ internal static partial class FileKinds
             return FileKind.UserMap;
         if (key is "allow" or "allowed" or "trusted-proxies")
             return FileKind.AllowList;
+        if (key is "client-ca" or "ca-file")
+            return FileKind.Authorities;
         return key is "deny" or "banned" ? FileKind.List : FileKind.Opaque;
     }
 
@@ -72,7 +105,10 @@ internal static partial class FileKinds
     {
         if (Regex.IsMatch(rule, $@"^\s*basic[-_]auth\s+[""']?{ConfigBundle.BuildFileNamePattern([name])}"))
             return FileKind.Passwords;
-        return SecretWord().IsMatch(rule.Replace(name, Path.GetFileName(name), StringComparison.Ordinal)) ? FileKind.Opaque : FileKind.List;
+        if (!Regex.IsMatch(rule, $@"(\s-f\s+|map[\w-]*\()[""']?{ConfigBundle.BuildFileNamePattern([name])}"))
+            return FileKind.Opaque;
+        var mayBeSecret = SecretWord().IsMatch(rule.Replace(name, Path.GetFileName(name), StringComparison.Ordinal));
+        return mayBeSecret ? FileKind.SecretList : FileKind.List;
     }
 
     [GeneratedRegex(@"auth|token|key|secret|pass|cook|param|query|hdr\S*\((?!host|user-agent|referer|origin)", RegexOptions.IgnoreCase)]

@@ -9,20 +9,17 @@ namespace HaActors.Host.Revisions;
 /// <param name="IsRolledBack">True if <paramref name="Revision"/> is a rollback that has undone that command.</param>
 internal sealed record ChangeCause(int Revision, string? Deployed, bool IsRolledBack)
 {
-    /// <summary>After a rollback, the revision of the original command. Release 0.8 drops it.</summary>
+    /// <summary>See <see cref="Revisions.Revision.Author"/>. Release 0.12 drops it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public int? MadeIn { get; init; }
-
-    /// <summary>Whether this is the rollback of a command that was in effect at the given revision.</summary>
-    public bool HasUndone(int revision) => IsRolledBack && revision >= (MadeIn ?? (Revision - 1)) && revision < Revision;
+    public string? Author { get; init; }
 }
 
 /// <param name="Entries">Short digests.</param>
 internal sealed record LoggedChange(ChangeCause Cause, ImmutableArray<string> Entries);
 
 /// <summary>
-/// The last change of each entry of one file, including removed entries. The entries of a file that is replaced whole are the digests of
-/// its versions. Property names are JSON keys on disk and on the wire.
+/// The last change of each entry of one file, including removed entries. A file without entries has the digests of its
+/// versions instead. Property names are JSON keys on disk and on the wire.
 /// </summary>
 /// <param name="IsComplete">False if earlier changes are unknown.</param>
 /// <param name="Changes">Oldest first.</param>
@@ -47,8 +44,22 @@ internal sealed record FileLog(bool IsComplete, ImmutableArray<LoggedChange> Cha
         return _causes.GetValueOrDefault(DigestOf(entry));
     }
 
+    /// <summary>Whether the log has all changes after a revision.</summary>
+    public bool Covers(int revision) => IsComplete || (Changes is [var oldest, ..] && oldest.Cause.Revision <= revision);
+
     /// <summary>Whether a rollback has undone the deployment of a file with this digest, and no other deployment has followed.</summary>
     public bool HasRolledBack(string digest) => Changes.Any(change => change.Cause.IsRolledBack && change.Cause.Deployed == digest);
+
+    /// <summary>Passes the last change of entries on to their equivalents.</summary>
+    /// <param name="equivalents">The new entry for each replaced one.</param>
+    public FileLog Rename(Dictionary<string, string> equivalents)
+    {
+        var renamed = equivalents.ToDictionary(each => DigestOf(each.Key), each => DigestOf(each.Value));
+        var changes = from change in Changes
+                      let entries = change.Entries.Except(renamed.Values).Select(digest => renamed.GetValueOrDefault(digest, digest))
+                      select change with { Entries = [.. entries] };
+        return renamed.Count == 0 ? this : new FileLog(IsComplete, [.. changes]);
+    }
 
     /// <param name="entries">Those that were added or removed.</param>
     /// <param name="max">The number of entries to remember.</param>
@@ -65,7 +76,7 @@ internal sealed record FileLog(bool IsComplete, ImmutableArray<LoggedChange> Cha
 
         // A second rollback puts the first command into effect again.
         ChangeCause CauseOf(string entry) => cause.IsRolledBack && Find(entry) is { } undone
-            ? new ChangeCause(cause.Revision, undone.Deployed, !undone.IsRolledBack) { MadeIn = undone.MadeIn ?? undone.Revision }
+            ? cause with { Deployed = undone.Deployed, IsRolledBack = !undone.IsRolledBack }
             : cause;
     }
 
@@ -77,4 +88,8 @@ internal sealed record FileLog(bool IsComplete, ImmutableArray<LoggedChange> Cha
 internal sealed record FileLogs(int Revision, Dictionary<string, FileLog> Files)
 {
     public FileLog Of(string path) => Files.GetValueOrDefault(path, FileLog.Unknown);
+
+    /// <summary>Whether this machine has a version of a certificate that the cluster has replaced, other than by a rollback.</summary>
+    public bool WasReplaced(string path) =>
+        OriginalFiles.DigestOf(path) is { Length: > 0 } digest && Of(path).Find(digest) is { IsRolledBack: false };
 }

@@ -1,5 +1,13 @@
 namespace HaActors.Host.Revisions;
 
+/// <summary>The command that makes a revision.</summary>
+/// <param name="Author">See <see cref="Revision.Author"/>.</param>
+internal sealed record LoggedCommand(string Author, bool IsRollback, bool IsDeployment)
+{
+    /// <summary>The node's files that it publishes.</summary>
+    public IReadOnlyList<OriginalFile> Files { get; init; } = [];
+}
+
 /// <summary>Derives the <see cref="FileLogs"/> of a history, also for the revisions of releases that wrote none.</summary>
 internal sealed class FileLogBuilder(FileVersions versions, RevisionHistory history)
 {
@@ -23,25 +31,24 @@ internal sealed class FileLogBuilder(FileVersions versions, RevisionHistory hist
             if (versions.TryRead(revision.Bundle) is not { } bundle)
                 continue;
             var isDeployment = !revision.IsRollback && (revision.TextId is null || revision.IsDeployment);
-            logs = Advance(logs, revision.Number, bundle, revision.IsRollback, isDeployment ? [] : null);
+            logs = Advance(logs, revision.Number, bundle, new LoggedCommand(revision.Author, revision.IsRollback, isDeployment));
         }
 
         return logs;
     }
 
     /// <summary>Returns the bundle for the next revision, with its logs. That is the head's bundle if nothing changes.</summary>
-    /// <param name="deployed">For <c>config apply</c>, the digests of the node's own files by path. Otherwise null.</param>
-    public ConfigBundle AddLogs(ConfigBundle next, bool isRollback, Dictionary<string, string>? deployed)
+    public ConfigBundle AddLogs(ConfigBundle next, LoggedCommand command)
     {
         if (history.Head.Number == 0)
             return next;
         if (versions.TryRead(history.Head.Bundle) is { } head && head.Text == next.Text && head.HasSameContent(next))
             return head;
-        var logs = Advance(Read(), history.Head.Number + 1, next, isRollback, deployed);
+        var logs = Advance(Read(), history.Head.Number + 1, next, command);
         return next with { Logs = logs.Files.Count > 0 ? logs : null };
     }
 
-    private FileLogs Advance(FileLogs logs, int number, ConfigBundle bundle, bool isRollback, Dictionary<string, string>? deployed)
+    private FileLogs Advance(FileLogs logs, int number, ConfigBundle bundle, LoggedCommand command)
     {
         // The revisions that are missing between two listed ones have changed only files, so their changes count as published.
         var hasGap = number != logs.Revision + 1;
@@ -57,10 +64,13 @@ internal sealed class FileLogBuilder(FileVersions versions, RevisionHistory hist
             var isNamed = content is not null || bundle.NamesFolderOf(path);
             if (isNamed && FindEarlierDigest(path, number) is { } earlier && earlier != digest)
             {
-                var cause = new ChangeCause(number, hasGap ? null : deployed?.GetValueOrDefault(path, digest), isRollback && !hasGap);
-                var kind = kinds.GetValueOrDefault(path, FileKind.Opaque);
-                log = kind.GrantsAccess()
-                    ? log.Append(ListChanges(kind, versions.FindContent(path, earlier), content), cause, FileLog.MaxEntries)
+                var cause = hasGap
+                    ? new ChangeCause(number, Deployed: null, IsRolledBack: false)
+                    : new ChangeCause(number, command.IsDeployment ? digest : null, command.IsRollback) { Author = command.Author };
+                var kind = kinds.GetValueOrDefault(path);
+                var resalted = command.Files.Where(file => file.Path == path).SelectMany(file => file.Resalted).Distinct();
+                log = kind.HasEntries()
+                    ? AppendEntries(log, new(kind, versions.FindContent(path, earlier) ?? []), new(kind, content ?? []), resalted, cause)
                     : log.Append([earlier, digest], cause, FileLog.MaxVersions);
             }
 
@@ -71,11 +81,13 @@ internal sealed class FileLogBuilder(FileVersions versions, RevisionHistory hist
         return next;
     }
 
-    private static HashSet<string> ListChanges(FileKind kind, byte[]? before, byte[]? after)
+    private static FileLog AppendEntries(FileLog log, EntryFile before, EntryFile after, IEnumerable<string> resalted, ChangeCause cause)
     {
-        var changed = new EntryFile(kind, before ?? []).Grants.ToHashSet();
-        changed.SymmetricExceptWith(new EntryFile(kind, after ?? []).Grants);
-        return changed;
+        var equivalents = resalted.ToDictionary(before.EntryOf, after.EntryOf);
+        var changed = before.Grants.ToHashSet();
+        changed.SymmetricExceptWith(after.Grants);
+        changed.ExceptWith(equivalents.Keys.Concat(equivalents.Values));
+        return log.Rename(equivalents).Append(changed, cause, FileLog.MaxEntries);
     }
 
     /// <summary>Empty if the file was missing in its folder. Null if no earlier revision names either.</summary>

@@ -5,7 +5,11 @@ namespace HaActors.Host.Revisions;
 
 /// <param name="Copies">The digests of a bundle's files, by their original paths.</param>
 /// <param name="Includes">See <see cref="CopiedIncludes.Find"/>.</param>
-internal sealed record FileManifest(ILookup<string, string> Copies, string[] Folders, Dictionary<string, FileKind> Kinds, Match[] Includes);
+internal sealed record FileManifest(ILookup<string, string> Copies, string[] Folders, Dictionary<string, FileKind> Kinds, Match[] Includes)
+{
+    /// <inheritdoc cref="ConfigBundle.Variables"/>
+    public Dictionary<string, string?> Variables { get; init; } = [];
+}
 
 /// <summary>Looks up the versions of files in the stored revisions. Thread-safe.</summary>
 internal sealed class FileVersions(RevisionStore store)
@@ -38,7 +42,10 @@ internal sealed class FileVersions(RevisionStore store)
         var copies = bundle.FileSets.Values.SelectMany(set => set).ToLookup(file => file.Path, file => ConfigBundle.IdOf(file.Content));
         var names = bundle.References.Values.SelectMany(reference => reference.Names.Values).Distinct();
         string[] folders = [.. names.Where(name => !copies.Contains(name))];
-        return _manifests[id] = new FileManifest(copies, folders, FileKinds.Of(bundle), CopiedIncludes.Find(bundle.Text));
+        return _manifests[id] = new FileManifest(copies, folders, FileKinds.Of(bundle), CopiedIncludes.Find(bundle.Text))
+        {
+            Variables = bundle.Variables ?? [],
+        };
     }
 
     /// <summary>The content of a file in the last revision that names it, or null.</summary>
@@ -56,9 +63,15 @@ internal sealed class FileVersions(RevisionStore store)
     }
 
     public byte[]? FindContent(string path, string digest) =>
-        store.History.Revisions.LastOrDefault(revision => FindDigest(revision, path) == digest) is { } found
-            ? TryRead(found.Bundle)?.ListFiles()[path]
-            : null;
+        FindRevision(path, digest) is { } found ? TryRead(found.Bundle)?.ListFiles()[path] : null;
+
+    /// <summary>The digests of a bundle's files that differ from the latest revision's, by path.</summary>
+    public Dictionary<string, string> FindNewFiles(ConfigBundle bundle) =>
+        bundle.ListDigests().Where(file => FindDigest(store.History.Head, file.Key) != file.Value).ToDictionary();
+
+    /// <summary>The last listed revision with this version of a file, or null.</summary>
+    public Revision? FindRevision(string path, string digest) =>
+        store.History.Revisions.LastOrDefault(revision => FindDigest(revision, path) == digest);
 
     /// <summary>Returns null for the empty id, and for a bundle that is missing or damaged.</summary>
     public ConfigBundle? TryRead(string id) => id.Length > 0 && store.HasIntactBundle(id) ? store.ReadBundle(id) : null;

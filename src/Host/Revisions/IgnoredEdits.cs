@@ -45,10 +45,14 @@ internal sealed record IgnoredEdits(ImmutableArray<string> Keys, Dictionary<stri
                 edited.RemoveWhere(key => !baseline.ContainsKey(key) && !Differs(key, earlier));
         }
 
+        // Another value of a variable is no edit.
+        foreach (var same in edited.Count > 0 ? ListReadings(read.Own, local, store) : [])
+            edited.RemoveWhere(key => IsSame(key, same, baseline) || IsSame(key, same, applied));
+
         var next = own.Where(key => !edited.Contains(key.Key)).Concat(baseline.Where(key => edited.Contains(key.Key)));
         return new IgnoredEdits([.. edited.Order(StringComparer.Ordinal)], next.ToDictionary());
 
-        bool Differs(string key, Dictionary<string, string> other) => own.GetValueOrDefault(key) != other.GetValueOrDefault(key);
+        bool Differs(string key, Dictionary<string, string> other) => !IsSame(key, own, other);
 
         static bool IsOfVip(string key) => key.StartsWith("ha.vips.", StringComparison.Ordinal);
     }
@@ -67,4 +71,16 @@ internal sealed record IgnoredEdits(ImmutableArray<string> Keys, Dictionary<stri
             .GroupBy(value => value.Path.Split('[')[0], value => value.Value)
             .ToDictionary(key => key.Key, key => ConfigBundle.IdOf(Encoding.UTF8.GetBytes(string.Join('\0', key)))[..DigestLength]);
     }
+
+    private static bool IsSame(string key, Dictionary<string, string> one, Dictionary<string, string> other) =>
+        one.GetValueOrDefault(key) == other.GetValueOrDefault(key);
+
+    /// <summary>Returns the digests of the node's file with the variables of each listed revision.</summary>
+    private static IEnumerable<Dictionary<string, string>> ListReadings(ConfigDocument own, LocalKeys local, RevisionStore store) =>
+        from text in new[] { own.LoadText() }.OfType<ConfigText>()
+        where text.Errors.IsEmpty && TextVariables.ListShared(text, local).Count > 0
+        from values in store.History.Bundles.Select(id => store.Versions.TryRead(id)?.Variables).OfType<Dictionary<string, string?>>()
+        let root = ConfigTree.Parse(text.WithVariables(values), [])
+        where root is not null
+        select DigestsOf(root, local);
 }

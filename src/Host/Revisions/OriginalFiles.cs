@@ -31,24 +31,27 @@ internal enum OriginalState
 /// <param name="Seen">The digest to remember for the next comparison.</param>
 internal sealed record OriginalFile(string Path, OriginalState State, string Digest, string Seen)
 {
-    public FileKind Kind { get; init; } = FileKind.Opaque;
+    public FileKind Kind { get; init; }
 
-    /// <summary>The content to publish in place of the file's own, or null.</summary>
-    public byte[]? Merged { get; init; }
-
-    /// <summary>The revision at which this machine got or last fetched the <see cref="Seen"/> content. 0 if unknown.</summary>
+    /// <summary>The last revision that had the <see cref="Seen"/> content, or at which it first appeared. 0 if unknown.</summary>
     public int SeenAt { get; init; }
 
-    /// <summary>The changes of other nodes that the file undoes. See <see cref="EntryReport.DescribeUndone"/>.</summary>
+    /// <summary>True if the <see cref="Seen"/> content was once the cluster's version.</summary>
+    public bool HasBase { get; init; }
+
+    /// <summary>The later changes that the file would undo. See <see cref="EntryReport.DescribeUndone"/>.</summary>
     public string Undone { get; init; } = "";
 
-    /// <summary>The differences that are not applied. See <see cref="EntryReport.DescribeLeftOut"/>.</summary>
-    public string LeftOut { get; init; } = "";
+    /// <summary>See <see cref="EntryComparison.ListResalted"/>.</summary>
+    public IReadOnlyList<string> Resalted { get; init; } = [];
 
-    /// <summary>The merge that waits for consent, or null.</summary>
-    public MergeConflict? Conflict { get; init; }
+    /// <summary>See <see cref="EntryComparison.IsSentBy"/>.</summary>
+    public bool IsResent { get; init; }
 
-    /// <summary>The key of a stale certificate, otherwise null.</summary>
+    /// <summary>See <see cref="EmptiedFiles"/>.</summary>
+    public bool IsEmptied { get; init; }
+
+    /// <summary>The key of a stale or rejected certificate, otherwise null.</summary>
     public string? KeyFile { get; init; }
 
     /// <summary>True for a stale certificate or revocation list if the cluster has a later one for the same names or CA.</summary>
@@ -56,11 +59,8 @@ internal sealed record OriginalFile(string Path, OriginalState State, string Dig
 
     public bool IsChanged => State is OriginalState.Changed or OriginalState.Diverged;
 
-    public OriginalFile With(MergeConsent consent) =>
-        (consent == MergeConsent.Explicit ? Conflict?.IfExplicit : Conflict?.IfSameOnAllNodes) ?? this;
-
     /// <summary>Returns null for a removed file.</summary>
-    public byte[]? ReadForCluster() => State == OriginalState.Removed ? null : Merged ?? Read();
+    public byte[]? ReadForCluster() => State == OriginalState.Removed ? null : Read();
 
     /// <exception cref="RevisionException">The file is unreadable, or no longer has the content that was examined.</exception>
     public byte[] Read()
@@ -85,7 +85,10 @@ internal sealed record OriginalFile(string Path, OriginalState State, string Dig
 /// </summary>
 internal sealed class OriginalFiles(RevisionStore store)
 {
-    private const string Missing = "";
+    private const string Missing = "", WithoutBase = "unshared";
+
+    /// <summary>Returns a value of <see cref="RevisionStore.SeenRevisions"/>.</summary>
+    public static string FormatBase(OriginalFile file) => $"{file.Seen} {file.SeenAt}{(file.HasBase ? "" : $" {WithoutBase}")}";
 
     /// <summary>Returns the files of a bundle, its folders, and any further certificates in them.</summary>
     public List<OriginalFile> Compare(string bundle)
@@ -96,11 +99,10 @@ internal sealed class OriginalFiles(RevisionStore store)
         var listed = folders.ToDictionary(folder => folder, ListCertificates);
         var paths = copies.Select(copy => copy.Key).Union(listed.Values.SelectMany(files => files));
         var revisions = store.SeenRevisions;
-        var files = paths.Select(Examine).Select(file => file with
-        {
-            Kind = kinds.GetValueOrDefault(file.Path, FileKind.Opaque),
-            SeenAt = FindSeenAt(file, revisions.GetValueOrDefault(file.Path)),
-        });
+        var files = from file in paths.Select(Examine)
+                    let isCurrent = copies[file.Path].Contains(file.Seen)
+                    let classified = file with { Kind = kinds.GetValueOrDefault(file.Path) }
+                    select AddBase(classified, isCurrent, revisions.GetValueOrDefault(file.Path));
         return [.. files, .. folders.Select(folder => new OriginalFile(folder, OriginalState.InSync, Missing, Missing))];
 
         OriginalFile Examine(string path)
@@ -125,19 +127,30 @@ internal sealed class OriginalFiles(RevisionStore store)
         }
     }
 
-    private int FindSeenAt(OriginalFile file, string? stored)
+    private OriginalFile AddBase(OriginalFile file, bool isCurrent, string? stored)
     {
         var head = store.History.Head.Number;
-        if (stored?.Split(' ') is [var digest, var number] && int.TryParse(number, CultureInfo.InvariantCulture, out var revision))
-            return digest == file.Seen ? revision : head;
-        return file.State is OriginalState.InSync or OriginalState.Changed ? head : 0;
+        if (file.Seen == Missing)
+            return file;
+        if (isCurrent)
+            return file with { SeenAt = head, HasBase = true };
+        if (stored?.Split(' ') is [var digest, var number, .. var marks] && digest == file.Seen
+            && int.TryParse(number, CultureInfo.InvariantCulture, out var revision))
+        {
+            return file with { SeenAt = revision, HasBase = revision > 0 && marks is not [WithoutBase] };
+        }
+
+        if (store.Versions.FindRevision(file.Path, file.Seen) is { } found)
+            return file with { SeenAt = found.Number, HasBase = true };
+        return file with { SeenAt = file.IsChanged ? 0 : head };
     }
 
     private static List<string> ListCertificates(string folder) => Directory.Exists(folder)
         ? [.. CertificateFiles.Expand(new ConfigReadContext(), new ConfigScalar("", "", folder)).Select(file => file.Text)]
         : [];
 
-    private static string DigestOf(string path)
+    /// <summary>Empty if the file is missing or unreadable.</summary>
+    public static string DigestOf(string path)
     {
         try
         {

@@ -21,7 +21,7 @@ internal static class PublishedFiles
         var kinds = FileKinds.Of(bundle);
         var certificates = changes.All.Except(changes.Whole).Select(file => file.Path);
         var paths = named.Where(deployment.Publishes).Except(certificates);
-        return [.. paths.Select(path => ReadFile(path) with { Kind = kinds.GetValueOrDefault(path, FileKind.Opaque) })];
+        return [.. paths.Select(path => ReadFile(path) with { Kind = kinds.GetValueOrDefault(path) })];
     }
 
     /// <summary>Returns each file that differs from the cluster's last version, with its differing entries.</summary>
@@ -32,9 +32,9 @@ internal static class PublishedFiles
             // The cluster's version may hold secrets although the new text uses the file in another way.
             var kind = changes.Whole.Where(old => old.Path == file.Path).Append(file).Max(each => each.Kind);
             var entries = "";
-            if (kind != FileKind.Opaque && versions.FindLatest(file.Path) is { } latest)
+            if (kind.HasEntries() && versions.FindLatest(file.Path) is { } latest)
             {
-                var report = new EntryReport(new EntryFile(kind, file.Merged!), new EntryFile(kind, latest));
+                var report = new EntryReport(new EntryFile(kind, file.Read()), new EntryFile(kind, latest));
                 entries = report.DescribeReplacement(versions.Logs.Of(file.Path));
             }
 
@@ -47,8 +47,7 @@ internal static class PublishedFiles
         try
         {
             var file = new OriginalFile(path, OriginalState.Changed, Digest: "", Seen: "");
-            var content = file.Read();
-            return file with { Digest = ConfigBundle.IdOf(content), Merged = content };
+            return file with { Digest = ConfigBundle.IdOf(file.Read()) };
         }
         catch (RevisionException e)
         {

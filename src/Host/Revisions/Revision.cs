@@ -35,6 +35,9 @@ internal sealed record Revision(int Number, long Stamp, string Bundle, string No
     [JsonIgnore]
     public bool IsRollback => Comment.StartsWith(RollbackComment, StringComparison.Ordinal);
 
+    [JsonIgnore]
+    public string Author => $"{Issuer} on {Node}";
+
     /// <summary>True if it has published renewed certificates without a command.</summary>
     [JsonIgnore]
     public bool IsRenewal => Issuer == RenewalIssuer && TextId is not null;
@@ -49,7 +52,7 @@ internal sealed record Revision(int Number, long Stamp, string Bundle, string No
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Origin { get; init; }
 
-    /// <summary>If the revision has changed only files: the id of the revision that last changed the text. Otherwise null.</summary>
+    /// <summary>If the revision has changed only files or variables: the id of the one that last changed the text, or else null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TextId { get; init; }
 

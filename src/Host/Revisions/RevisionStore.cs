@@ -16,7 +16,7 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
     public const string FolderPrefix = "config-", HistoryName = "history.json", CopiesName = "files", ContentsName = "originals";
 
     private const string BaselineName = "own-file.json", SeenName = "originals.json", BundlesName = "bundles";
-    private const string SeenRevisionsName = "originals-revisions.json";
+    private const string SeenRevisionsName = "originals-revisions.json", VariablesName = "variables.json";
     private const int DigestsFormat = 1;
 
     private readonly ConcurrentDictionary<string, byte[]> _unsaved = [];
@@ -44,15 +44,20 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
     /// <summary>For each file that the revision names, the digest of the last content on this machine that needed no publishing.</summary>
     public Dictionary<string, string> SeenFiles => Try(() => ReadDigests(SeenFile))?.Keys ?? [];
 
-    /// <summary>For each file that admits clients, that digest and its <see cref="OriginalFile.SeenAt"/>, separated by a space.</summary>
+    /// <summary>For each file, that digest with its revision. See <see cref="OriginalFiles.FormatBase"/>.</summary>
     public Dictionary<string, string> SeenRevisions => Try(() => ReadDigests(SeenRevisionsFile))?.Keys ?? [];
+
+    /// <summary>For each environment variable of the revision, the digest of this node's value, and when it has changed.</summary>
+    public Dictionary<string, string> SeenVariables => Try(() => ReadDigests(VariablesFile))?.Keys ?? [];
 
     /// <summary>The contents for <see cref="SeenFiles"/>.</summary>
     public SeenContents SeenContents => new(Path.Combine(folder, ContentsName), (path, content) => Write(folder, write, path, content));
 
     public FileVersions Versions => LazyInitializer.EnsureInitialized(ref field, () => new FileVersions(this));
 
-    private string[] Records => [HistoryFile, BaselineFile, SeenFile, SeenRevisionsFile];
+    private string[] Records => [HistoryFile, BaselineFile, SeenFile, SeenRevisionsFile, VariablesFile];
+
+    private string VariablesFile => Path.Combine(folder, VariablesName);
 
     private string SeenRevisionsFile => Path.Combine(folder, SeenRevisionsName);
 
@@ -102,9 +107,15 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
 
     public void SaveSeenRevisions(Dictionary<string, string> files) => SaveDigests(SeenRevisionsFile, files.Count > 0 ? files : null);
 
+    public void SaveSeenVariables(Dictionary<string, string> names) => SaveDigests(VariablesFile, names.Count > 0 ? names : null);
+
     /// <inheritdoc cref="FileChangeFinder.Find"/>
     public FileChanges FindChangedFiles(ConfigResult running, Deployment? deployment = null) =>
         LazyInitializer.EnsureInitialized(ref _changes, () => new FileChangeFinder(this)).Find(running, deployment);
+
+    /// <summary>Returns the running revision with the present content of some of this node's files.</summary>
+    public ConfigOverlay Preview(ConfigOverlay running, IEnumerable<OriginalFile> files) =>
+        Unpack(running.Id, FileChanges.Apply(ReadBundle(running.Id)!, files));
 
     public void AddBundle(byte[] bundle) => Enqueue(PathOf(ConfigBundle.IdOf(bundle)), bundle);
 

@@ -1,11 +1,9 @@
-using HaActors.Actors.Common;
-
 namespace HaActors.Host.Revisions;
 
 /// <summary>The versions of the files that the operator has chosen for a rollback.</summary>
 internal enum RollbackFiles
 {
-    /// <summary>Those of the target, except for what was published separately since, and for deleted users.</summary>
+    /// <summary>Those of the target, except for what was published separately since. They must admit nobody again.</summary>
     Default,
 
     /// <summary>Those of the target.</summary>
@@ -21,10 +19,7 @@ internal enum RollbackFiles
 /// <param name="Kept">The files that keep a later version than the target's.</param>
 internal sealed record RollbackPlan(ConfigBundle? Bundle, IReadOnlyList<string> Restored, IReadOnlyList<string> Kept)
 {
-    /// <summary>A line for each password file, with the target's users that stay deleted.</summary>
-    public IReadOnlyList<string> DeletedUsers { get; init; } = [];
-
-    /// <exception cref="RevisionException">No user would be left in a password file.</exception>
+    /// <exception cref="RevisionException">The target has no files to keep.</exception>
     public static RollbackPlan Create(RevisionStore store, RevisionHistory history, Revision target, RollbackFiles choice)
     {
         if (target.Bundle.Length == 0 && choice == RollbackFiles.Keep)
@@ -37,49 +32,15 @@ internal sealed record RollbackPlan(ConfigBundle? Bundle, IReadOnlyList<string> 
             .Where(file => Covers(earlier, old, file.Key) && !AreEqual(old.GetValueOrDefault(file.Key), file.Value)).ToDictionary();
         var next = earlier.WithFiles(kept);
         var head = store.Versions.TryRead(history.Head.Bundle);
-        // A deployment can change the text and delete a user at once.
-        var undoesText = history.Revisions.Any(later => later.Number > target.Number && later is { TextId: null, IsRollback: false });
-        List<string> deleted = [];
-        if (choice == RollbackFiles.Default && undoesText)
-            next = RemoveDeletedUsers(store, next, target, deleted);
         var files = next.ListFiles();
         var current = head?.ListFiles() ?? [];
         var restored = files.Keys.Union(current.Keys.Where(next.NamesFolderOf)).Except(kept.Keys)
             .Where(path => !AreEqual(files.GetValueOrDefault(path), current.GetValueOrDefault(path)));
-        return new RollbackPlan(next, [.. restored.Order(StringComparer.Ordinal)], [.. kept.Keys.Order(StringComparer.Ordinal)])
-        {
-            DeletedUsers = deleted,
-        };
+        return new RollbackPlan(next, [.. restored.Order(StringComparer.Ordinal)], [.. kept.Keys.Order(StringComparer.Ordinal)]);
 
         // Between two revisions with the same text, only files can be meant.
         bool KeepsFilesOf(Revision later) =>
             choice == RollbackFiles.Keep || (history.HasTextOf(target.Id) ? later.IsRenewal : later.TextId is not null);
-    }
-
-    private static ConfigBundle RemoveDeletedUsers(RevisionStore store, ConfigBundle bundle, Revision target, List<string> report)
-    {
-        var kinds = FileKinds.Of(bundle);
-        Dictionary<string, byte[]?> contents = [];
-        foreach (var (path, content) in bundle.ListFiles().Where(file => kinds.GetValueOrDefault(file.Key) == FileKind.Passwords))
-        {
-            var users = new EntryFile(FileKind.Passwords, content);
-            var latest = new EntryFile(FileKind.Passwords, store.Versions.FindLatest(path) ?? content);
-            var deleted = users.Keys.Except(latest.Keys).ToHashSet();
-            if (deleted.Count == 0)
-                continue;
-            if (deleted.SetEquals(users.Keys))
-            {
-                var command = $"haactors config rollback --to {target.Number}";
-                throw new RevisionException(
-                    $"the rollback would leave no user in {path}, because these were deleted since: {NameList.Format(deleted)}. "
-                    + $"Restore them with {command} --files, or keep the current files with {command} --keep-files. Nothing was changed.");
-            }
-
-            contents[path] = EntryFile.Join(users.Lines.Where(line => !deleted.Contains(line.Key)));
-            report.Add($"{path}: {NameList.Format(deleted)}");
-        }
-
-        return bundle.WithFiles(contents);
     }
 
     /// <summary>Returns the latest content of each kept file, or null for one that was removed from its folder.</summary>

@@ -38,9 +38,7 @@ internal sealed class SeenContents(string folder, Action<string, byte[]> write)
         }
     }
 
-    // Block lists can be large, and the revisions have the cluster's version.
-    private static bool NeedsCopy(OriginalFile file) => file.Digest.Length > 0 && file.Digest == file.Seen
-        && (file.Kind.GrantsAccess() || file is { Kind: FileKind.List, State: OriginalState.Stale });
+    private static bool NeedsCopy(OriginalFile file) => file.Digest.Length > 0 && file.Digest == file.Seen && file.Kind.HasEntries();
 
     private string PathOf(string digest) => Path.Combine(folder, digest);
 

@@ -81,6 +81,13 @@ internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, N
     // Both programs then run the same settings, so the kernel's state fits the new one, and this one can start again if it must.
     private async Task<string?> ReloadAsync(UpgradeCall call)
     {
+        // The new program would read the file.
+        if (parts.Reloader.OwnCertificates.ListRejected().Select(each => each.Message).FirstOrDefault() is { } rejection)
+        {
+            Libraries.OnUpgradeBlocked();
+            return rejection;
+        }
+
         _founding = ClusterFounding.Find(parts.Reloader);
         if (_founding is not null)
             return null;

@@ -114,7 +114,7 @@ internal sealed partial class UpgradeArrival
 
     /// <summary>Ends the pause and sends the result to the operator's command. Call it when the node accepts commands.</summary>
     /// <param name="onEnded">Gets the failure or null, before the command does.</param>
-    public async Task CompleteAsync(NodePause pause, Action<string?> onEnded, ILogger logger)
+    public async Task CompleteAsync(NodePause pause, Action<string?> onEnded, Func<Task<IEnumerable<string>>> listNotes, ILogger logger)
     {
         _completed.SetResult();
         string? failure = null;
@@ -133,7 +133,9 @@ internal sealed partial class UpgradeArrival
         onEnded(failure);
         // Each installed version has a folder of its own.
         var outcome = Handoff.PreviousCommand.AsSpan().StartsWith(OwnProgram.Command) ? "Restarted the same version in place" : "Upgraded";
-        Reply(failure ?? $"{outcome}. The node runs {OwnProgram.Description}.", failure is null ? AnswerKind.Output : AnswerKind.Failed);
+        var notes = failure is null ? string.Concat((await listNotes()).Select(note => $"note: {note}\n")) : "";
+        var success = $"{notes}{outcome}. The node runs {OwnProgram.Description}.";
+        Reply(failure ?? success, failure is null ? AnswerKind.Output : AnswerKind.Failed);
     }
 
     /// <summary>Waits for <see cref="CompleteAsync"/>, then receives the pending signals. Call it on the main thread.</summary>

@@ -137,6 +137,9 @@ public enum ProblemKind
     AccessDiffers,
     IgnoredEdit,
 
+    /// <summary>An empty list or password file admits nobody.</summary>
+    EmptyList,
+
     /// <summary>A script has changed a list or map through the socket. The status shows it as wanted.</summary>
     ChangedList,
     OrphanedCommand,

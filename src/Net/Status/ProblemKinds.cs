@@ -153,6 +153,7 @@ public static class ProblemKinds
         new(ProblemKind.ConfigDiffers) { Timing = AlertTiming.Slow },
         new(ProblemKind.AccessDiffers) { Timing = AlertTiming.Slow },
         new(ProblemKind.IgnoredEdit) { Timing = AlertTiming.Slow },
+        new(ProblemKind.EmptyList, "check"),
         new(ProblemKind.ChangedList) { Timing = AlertTiming.Never },
         new(ProblemKind.OrphanedCommand),
         new(ProblemKind.Revision, "config history"),

@@ -35,7 +35,7 @@ public sealed class HoconTokenizerTests
             var text = string.Concat(random.GetItems<string>([.. Fragments, "${", "${?"], random.Next(12)));
 
             Assert.Equal(text, string.Concat(HoconTokenizer.Split(text).Select(token => text[token.Start..token.End])));
-            Assert.Equal(text, Substitutions.Replace(text, _ => null));
+            Assert.Equal(text, Substitutions.Replace(text, (_, _) => null));
         }
     }
 

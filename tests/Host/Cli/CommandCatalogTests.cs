@@ -162,7 +162,7 @@ public sealed class CommandCatalogTests : CommandTest
     [InlineData("check ", ShellScripts.Files)]
     [InlineData("config apply --dry-run no", ShellScripts.Files)]
     [InlineData("node --config /e", ShellScripts.Files)]
-    [InlineData("reload --", "--allow-minority --dry-run --help --node --output")]
+    [InlineData("reload --", "--allow-minority --allow-removal --dry-run --help --node --output")]
     [InlineData("vip -o ", "json table wide")]
     [InlineData("status --output=j", "--output=json")]
     [InlineData("proxy --mode ", "http tcp")]

@@ -18,6 +18,7 @@
         address: "{{ haactors_own.address }}"
         interface: "{{ haactors_own.interface }}"
         seeds: "{{ haactors_plan.seeds }}"
+        files: "{{ haactors_variables.paths }}"
         content: "{{ haactors_local_config | haactors.cluster.hocon }}"
         has_lines: "{{ haactors_local_config is not mapping }}"
         pending_files: "{{ haactors_pending }}"

@@ -6,6 +6,7 @@ using HaActors.Host.Lists;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 using HaActors.Host.State;
+using HaActors.Net.Certificates;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
 using Microsoft.Extensions.Logging;
@@ -96,6 +97,14 @@ internal sealed partial class Reloader
     /// <summary>The changes that scripts have made to lists and maps. Null if the node has no worker process.</summary>
     public IListAccess? Lists { get; set; }
 
+    /// <summary>The renewals of certificates that are in use. Null if nothing renews them.</summary>
+    public LiveCertificates? Certificates { private get; set; }
+
+    public OwnCertificates OwnCertificates => new(_current.Services, Certificates);
+
+    /// <summary>Returns this node's value of an environment variable, or null.</summary>
+    public Func<string, string?> ReadVariable { get; init; } = Environment.GetEnvironmentVariable;
+
     /// <summary>Receives a problem while the last reload by an operator stands rejected.</summary>
     public NodeProblems? Problems { private get; set; }
 
@@ -126,13 +135,13 @@ internal sealed partial class Reloader
 
     /// <summary>Rereads the file, applies it and logs the outcome.</summary>
     /// <param name="source">Null for <see cref="Source"/>.</param>
-    public async Task<CommandResult> ReloadAsync(ConfigSource? source = null)
+    public async Task<CommandResult> ReloadAsync(ConfigSource? source = null, FileConsent? consent = null)
     {
         await _reloadLock.WaitAsync();
         try
         {
             var before = _current;
-            var result = await ReloadCoreAsync(source);
+            var result = await ReloadCoreAsync(source, consent);
             if (result.Ok || !ReferenceEquals(_current, before))
                 Problems?.Clear(ProblemKind.Reload, "");
             else if (source is null && !result.IsTransient)
@@ -178,16 +187,20 @@ internal sealed partial class Reloader
     public event Action? FoundNoChange;
 
     /// <summary>Creates a configuration reader for this machine.</summary>
-    public HaConfigReader CreateReader() => new(_interfaces(), Environment.MachineName) { RunningNode = _current.Services.Node };
+    public HaConfigReader CreateReader(FileConsent? consent = null) => new(_interfaces(), Environment.MachineName)
+    {
+        RunningNode = _current.Services.Node,
+        CertificatesInUse = OwnCertificates.InUse.Where(each => consent?.Accepts(each) != true).ToDictionary(each => each.ChainFile),
+    };
 
     /// <summary>Reads a configuration and finds the reasons why a reload would reject it. Changes nothing.</summary>
     /// <param name="source">
     /// Null for an operator's reload, which refuses all undecided settings. An edit or a rollout keeps those that the node or the revision
     /// has already.
     /// </param>
-    public (ConfigResult Read, IReadOnlyList<string> Errors) Validate(ConfigSource? source)
+    public (ConfigResult Read, IReadOnlyList<string> Errors) Validate(ConfigSource? source, FileConsent? consent = null)
     {
-        var whole = Members.ApplyTo((source ?? Source).Read(CreateReader().WithUndecided(), _current.Services.Revision + 1));
+        var whole = Members.ApplyTo((source ?? Source).Read(CreateReader(consent).WithUndecided(), _current.Services.Revision + 1));
         var read = whole.RefuseUndecided(setting => source is not null && (_loaded.HasUndecided(setting) || whole.IsFromRevision(setting)));
         if (_current.Cluster.IsStandalone && read.Settings?.Cluster.Seeds.IsEmpty == false)
             read = read with { Warnings = [.. read.Warnings, "ha.cluster.seeds: this node runs alone until it starts again"] };
@@ -195,6 +208,9 @@ internal sealed partial class Reloader
             ? ReloadCheck.FindErrors(_current, next, ChangesTo(read), _interfaces(), Privileges.OfThisProcess())
                 .Concat(Http3Check.FindBindErrors(_current.Services, next.Services, ListQuicPorts()))
             : read.Errors.Select(error => error.ToString());
+        var mayEmpty = read.Settings is null || consent?.AllowsRemoval == true;
+        if (!mayEmpty && EmptiedFiles.Describe(EmptiedFiles.Find(_loaded, read, includesCopies: false)) is { } emptied)
+            errors = errors.Append($"{emptied} {EmptiedFiles.ReloadAdvice}");
         return (read, [.. errors]);
     }
 
@@ -212,9 +228,9 @@ internal sealed partial class Reloader
     private ConfigChanges ChangesTo(ConfigResult read) =>
         ConfigChanges.Between(_loaded.Written, read.Written).WithReorderedBlocks(_current.Services, read.Settings!.Services);
 
-    private async Task<CommandResult> ReloadCoreAsync(ConfigSource? source)
+    private async Task<CommandResult> ReloadCoreAsync(ConfigSource? source, FileConsent? consent)
     {
-        var (read, errors) = Validate(source);
+        var (read, errors) = Validate(source, consent);
         if (errors.Count > 0 || read.Settings is not { } next)
             return CreateRejection(errors);
         var (revision, changes) = (next.Services.Revision, ChangesTo(read));

@@ -28,7 +28,11 @@ internal static class ConfigPalette
     private static readonly Argument Watch = Optional("watch", "no: keep the change even if a service goes down.", "yes", "no");
     private static readonly Argument IfRevision = Optional("if-revision", "Fail unless the cluster has this revision.");
     private static readonly Argument AllowRemoval =
-        Optional("allow-removal", "yes: remove services, or undo a change from another node, without a question or warning.", "no", "yes");
+        Optional("allow-removal", "yes: remove services, empty a list, or undo an edit from another node, without asking.", "no", "yes");
+    private static readonly Argument AllowEmptying =
+        Optional(AllowRemoval.Name, "yes: also empty a list or map of ten or more entries.", "no", "yes");
+    private static readonly Argument Variable =
+        Optional("variable", "Take this environment variable from this node. Can be repeated.") with { IsRepeatable = true };
     private static readonly Argument AllowMinority =
         Optional("allow-minority", "yes: continue without a majority of the nodes, at the risk of a conflict.", "no", "yes");
     private static readonly Argument WaitForNodes =
@@ -37,7 +41,7 @@ internal static class ConfigPalette
         WithShortSwitch("file", "A file or folder that the configuration names.") with { IsPositional = true };
     private static readonly Argument Into = Optional("into", "Write it to this path on the node instead; - prints it in base64.");
     private static readonly Argument Files =
-        Optional("files", "yes: also restore the files that were published separately since, such as password files.", "no", "yes");
+        Optional("files", "yes: restore all files of that revision, even if they admit someone again.", "no", "yes");
     private static readonly Argument KeepFiles =
         Optional("keep-files", "yes: restore only the text, and keep the current version of every file.", "no", "yes");
     private static readonly Argument Base = ForEdit("base", "The digest of the version from which the draft began.");
@@ -53,6 +57,7 @@ internal static class ConfigPalette
             [
                 WithShortSwitch("node", "Another node, or all: validate on all nodes, then reload each."),
                 DryRun,
+                AllowEmptying,
                 AllowMinority,
                 Draft,
                 DraftContent,
@@ -65,7 +70,7 @@ internal static class ConfigPalette
         },
         new("config", "publish", PbmLevel.Admin,
             "Sends this node's changed files to all nodes, as a reload does. With FILE, replaces the cluster's version whatever it is.",
-            [NamedFile, DryRun, AllowMinority, Draft, DraftContent, Base],
+            [NamedFile, Variable, DryRun, AllowEmptying, AllowMinority, Draft, DraftContent, Base],
             PublishAsync),
         new("config", "fetch", PbmLevel.Admin, "Writes the cluster's version of a file, such as a password file, to its path on this node.",
             [NamedFile with { IsRequired = true, IsPositional = false }, Into],
@@ -74,9 +79,10 @@ internal static class ConfigPalette
             NeedsAuthentication = true,
         },
         new("config", "diff", PbmLevel.Admin, "Validates a configuration on all nodes, and shows the differences and the address moves.",
-            [File, Content, Publish],
+            [File, Content, Publish, Variable],
             run => CreateCoordinator(run).ApplyAsync(
-                () => LoadConfigText(run), ReadOptions(run) with { IsDryRun = true, Published = ReadPublished(run) }))
+                () => LoadConfigText(run),
+                ReadOptions(run) with { IsDryRun = true, Published = ReadPublished(run), Variables = ReadVariables(run) }))
         {
             NeedsAuthentication = true,
         },
@@ -85,6 +91,7 @@ internal static class ConfigPalette
                 File,
                 Content,
                 Publish,
+                Variable,
                 DryRun,
                 Watch,
                 IfRevision,
@@ -151,6 +158,7 @@ internal static class ConfigPalette
             AllowsRemoval = IsYes(run, AllowRemoval.Name),
             Comment = CommentOf(run),
             Published = ReadPublished(run),
+            Variables = ReadVariables(run),
         };
         if (run[WaitForNodes.Name] is { Length: > 0 } nodes)
         {
@@ -164,14 +172,17 @@ internal static class ConfigPalette
 
     private static Task<CommandResult> ReloadAsync(Invocation run)
     {
-        var options = ReadPublishOptions(run);
+        var options = ReadPublishOptions(run) with { AllowsRemoval = IsYes(run, AllowRemoval.Name) };
         if (run[Draft.Name].Length > 0 || run[Replaces.Name].Length > 0 || IsYes(run, AllowRestart.Name))
             return ReloadDraftAsync(run);
         if (run["node"].Length > 0 && options.AllowsMinority)
             throw new RevisionException("-allow-minority: cannot be combined with -node; reload on the node that has the changed file");
         if (run["node"].Length > 0 || options.IsDryRun)
             return CreateCoordinator(run).ReloadAsync(run["node"], options);
-        return run.Node.Rollouts?.Files.ReloadAsync(run.Console.ReloadAsync, options) ?? run.Console.ReloadAsync();
+        return run.Node.Rollouts?.Files.ReloadAsync(ReloadOwnFileAsync, options) ?? ReloadOwnFileAsync();
+
+        Task<CommandResult> ReloadOwnFileAsync() =>
+            run.Console.ReloadAsync(reloader => reloader.ReloadAsync(consent: new FileConsent(options.AllowsRemoval)));
     }
 
     private static Task<CommandResult> ReloadDraftAsync(Invocation run)
@@ -192,12 +203,25 @@ internal static class ConfigPalette
 
     private static Task<CommandResult> PublishAsync(Invocation run)
     {
-        var (coordinator, options) = (CreateCoordinator(run), ReadPublishOptions(run));
-        if (run[NamedFile.Name].Length == 0 && run[Draft.Name].Length == 0)
+        var coordinator = CreateCoordinator(run);
+        var options = ReadPublishOptions(run) with { AllowsRemoval = IsYes(run, AllowRemoval.Name), Variables = ReadVariables(run) };
+        var hasFile = run[NamedFile.Name].Length > 0 || run[Draft.Name].Length > 0;
+        if (!hasFile && options.Variables.Count == 0)
             return coordinator.Files.PublishAsync(options);
         // As for a rollback, an old file can bring deleted users back.
         if (!run.Node.Origin.IsAuthenticated)
-            throw new RevisionException("-file: requires root or a member of ha.admin.pbm.group, using ha.admin.pbm.socket");
+        {
+            throw new RevisionException(
+                $"{(hasFile ? "-file" : "-variable")}: requires root or a member of ha.admin.pbm.group, using ha.admin.pbm.socket");
+        }
+
+        if (options.Variables.Count > 0)
+        {
+            return hasFile
+                ? throw new RevisionException("-variable: cannot be combined with a file")
+                : coordinator.PublishVariablesAsync(options);
+        }
+
         if (run[Draft.Name].Length == 0)
             return coordinator.Copies.ReplaceAsync(PathOf(run, NamedFile), options);
         var content = ReadDraftContent(run, ConfigBundle.MaxFileBytes);
@@ -228,6 +252,8 @@ internal static class ConfigPalette
     }
 
     private static string[] ReadPublished(Invocation run) => [.. run.Repeated[Publish.Name].Select(path => PathOf(run, Publish, path))];
+
+    private static string[] ReadVariables(Invocation run) => [.. run.Repeated[Variable.Name]];
 
     private static string PathOf(Invocation run, Argument file) => PathOf(run, file, run[file.Name]);
 

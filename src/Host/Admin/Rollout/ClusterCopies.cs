@@ -20,7 +20,7 @@ internal sealed class ClusterCopies(Reloader reloader, RolloutAgent agent, Rollo
     {
         var files = Select(ReadHead(await coordinator.GetLatestHistoryAsync()), path);
         var written = files.Where(file => TryWrite(file.Key, file.Value, progress)).Select(file => file.Key).ToList();
-        await agent.RecordOriginalsAsync([], files.Keys);
+        await agent.RecordOriginalsAsync([]);
         return written.Count == 0
             ? new CommandResult(true, $"This node has the cluster's version of {path} already.") { Changed = false }
             : new CommandResult(true, $"Wrote the cluster's version of {NameList.Format(written)}.") { Changed = true };
@@ -39,13 +39,29 @@ internal sealed class ClusterCopies(Reloader reloader, RolloutAgent agent, Rollo
         };
     }
 
-    /// <summary>Replaces the cluster's version with this machine's file.</summary>
-    public Task<CommandResult> ReplaceAsync(string path, RolloutOptions options) => PublishAsync(
-        head => Select(head, path).Keys.Where(File.Exists).ToList() is [_, ..] present
+    /// <summary>Replaces the cluster's version with this machine's file. Activates a certificate that is not shared, too.</summary>
+    public async Task<CommandResult> ReplaceAsync(string path, RolloutOptions options)
+    {
+        var consent = new FileConsent(options.AllowsRemoval)
+        {
+            Accepts = certificate => certificate.KeyFile == path || Deployment.Covers(path, certificate.ChainFile),
+        };
+        if (!reloader.OwnCertificates.InUse.Any(consent.Accepts))
+            return await PublishAsync(ReadPresent, areOriginals: true, options);
+
+        // The operator may be editing the node's file.
+        var loaded = reloader.Loaded;
+        var source = reloader.Source with { Read = (reader, number) => reader.ReadDocument(loaded.Own!, loaded.Overlay, number) };
+        if (!options.IsDryRun)
+            return await reloader.ReloadAsync(source, consent);
+        var (next, errors) = reloader.Validate(source, consent);
+        RevisionException.ThrowIfAny(errors);
+        return CommandResult.NoChange with { Differs = ConfigDiff.Between(loaded, next).Any() };
+
+        Dictionary<string, byte[]?> ReadPresent(ConfigBundle head) => Select(head, path).Keys.Where(File.Exists).ToList() is [_, ..] present
             ? present.ToDictionary(file => file, Read)
-            : throw new RevisionException($"this node has no {path}; change the cluster's version with haactors edit {path}"),
-        areOriginals: true,
-        options);
+            : throw new RevisionException($"this node has no {path}; change the cluster's version with haactors edit {path}");
+    }
 
     /// <summary>Replaces the cluster's version with a draft, unless it has changed since the draft began.</summary>
     /// <param name="baseDigest">The digest of the version from which the draft began.</param>

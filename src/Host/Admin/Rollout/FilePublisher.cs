@@ -1,5 +1,6 @@
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Revisions;
+using static HaActors.Host.Admin.Rollout.RolloutText;
 
 namespace HaActors.Host.Admin.Rollout;
 
@@ -17,12 +18,8 @@ internal sealed class FilePublisher(
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(40);
 
     private static readonly TimeSpan RetryStep = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan RenewalRetryInterval = TimeSpan.FromMinutes(1);
 
-    private (long Time, IReadOnlyList<ClusterNode> Members)? _failedRenewal;
-
-    /// <summary>Completes when no automatic publication is running.</summary>
-    public Task Renewal { get; private set; } = Task.CompletedTask;
+    public AutomaticPublisher Automatic => field ??= new(reloader, agent, coordinator, network, time);
 
     private RevisionStore Store => agent.Follower.Store;
 
@@ -41,8 +38,17 @@ internal sealed class FilePublisher(
 
     private async Task<CommandResult> ReloadAndPublishAsync(Func<Task<CommandResult>> reloadOwnFile, RolloutOptions options)
     {
+        if (await FindObstacleAsync(options) is { } obstacle)
+        {
+            var refusal = new CommandResult(false, $"{obstacle}\n{Unchanged}");
+            reloader.Log(refusal);
+            return refusal;
+        }
+
         var before = reloader.Loaded;
         var own = await reloadOwnFile();
+        if (own.Ok)
+            own = AddWarnings(own, reloader.OwnCertificates.ListRejected().Select(rejected => rejected.Message));
         if (ReferenceEquals(reloader.Loaded, before) || reloader.Loaded.Overlay is null)
             return own;
 
@@ -54,38 +60,27 @@ internal sealed class FilePublisher(
         if (agent.Follower.DescribeChangedIncludes(copiedFrom: null) is { } includes)
             files = files with { Warning = $"{files.Warning}\n{includes}".TrimStart() };
         if (files is { Ok: true, Changed: false })
-            return own with { Warning = files.Warning };
+            return AddWarnings(own, files.Warning);
         reloader.Log(files);
+        files = AddWarnings(files, own.Warning);
         return own is { Ok: true, Changed: false } ? files : files with { Ok = own.Ok && files.Ok, Text = $"{own.Text}\n{files.Text}" };
     }
 
+    /// <summary>Publishes the changed files, or none if one of them is in conflict.</summary>
     public async Task<CommandResult> PublishAsync(RolloutOptions options)
     {
         if (reloader.Loaded.Overlay is not null)
             await agent.RecordOriginalsAsync([]);
-        var pending = (await FindChangesAsync()).Publishable.Select(file => file.Path);
-        var result = await PublishWithRetryAsync(each => each.Publishable, options);
+        var result = await PublishWithRetryAsync(
+            each => each.FindObstacle(options.AllowsRemoval) is { } obstacle ? throw new RevisionException(obstacle) : each.Publishable,
+            options);
         var changes = await FindChangesAsync();
-        if (changes.Errors.Count > 0)
-            return new CommandResult(false, string.Join('\n', changes.Errors.Append(result.Text))) { Warning = result.Warning };
-        // A merged file differs from the cluster's version although its change is in effect.
-        var unused = changes.Stale.ExceptBy(pending, file => file.Path).ToList();
-        if (unused.Count == 0)
-            return result;
-        var described = FileChanges.DescribeUnapplied(unused.Select(file => FileChanges.AddLeftOutEntries(file, Store.Versions)));
-        var stale = $"note: not in use, because the cluster has a later version: {described}. {FileChanges.StaleAdvice}";
-        return result with { Warning = $"{result.Warning}\n{stale}".TrimStart() };
-    }
-
-    /// <summary>Starts to publish the renewals that the last synchronization has found. Called by one thread at a time.</summary>
-    public void PublishRenewals()
-    {
-        if (!Renewal.IsCompleted || !agent.Follower.HasRenewals)
-            return;
-        var isWaiting = _failedRenewal is { } failed
-            && time.GetElapsedTime(failed.Time) < RenewalRetryInterval && failed.Members.SequenceEqual(network.Members);
-        if (!isWaiting)
-            Renewal = RenewAsync();
+        if (changes.Refusals.Count > 0)
+            return new CommandResult(false, string.Join('\n', changes.Refusals.Values.Append(result.Text))) { Warning = result.Warning };
+        var stale = changes.Stale.Count == 0
+            ? null
+            : $"note: not in use, because the cluster has a later version: {FileChanges.NamesOf(changes.Stale)}. {FileChanges.StaleAdvice}";
+        return AddWarnings(result, changes.Rejected.Values.Append(stale));
     }
 
     /// <summary>Runs an operator's change, and repeats it if a publication was in its way. A renewal can begin at any time.</summary>
@@ -94,7 +89,7 @@ internal sealed class FilePublisher(
         var start = time.GetTimestamp();
         while (true)
         {
-            await Renewal;
+            await Automatic.Running;
             var head = Store.History.Head.Id;
             var result = await change();
             if (result.Ok || result.Retry == Retry.Never || time.GetElapsedTime(start) > MaxWait)
@@ -107,18 +102,24 @@ internal sealed class FilePublisher(
         }
     }
 
-    private async Task RenewAsync()
+    /// <summary>Returns why a reload must not begin, or null.</summary>
+    private async Task<string?> FindObstacleAsync(RolloutOptions options)
     {
-        var members = network.Members;
-        var result = await PublishWithRetryAsync(each => each.Renewed, new RolloutOptions(Revision.RenewalIssuer, _ => { }));
-        _failedRenewal = result.Ok ? null : (time.GetTimestamp(), members);
-        agent.Status.ReportRenewalFailure(result.Ok ? null : result.Text);
+        try
+        {
+            return (await FindChangesAsync()).FindObstacle(options.AllowsRemoval);
+        }
+        catch (Exception e) when (RevisionException.IsExpected(e))
+        {
+            // The reload of the node's own file may repair the cause.
+            return null;
+        }
     }
 
     private Task<FileChanges> FindChangesAsync() => agent.Originals.FindChangesAsync(reloader.Loaded);
 
-    // Configuration management reloads all nodes at once, so their rollouts collide. Each node waits for a different time.
-    private async Task<CommandResult> PublishWithRetryAsync(Func<FileChanges, List<OriginalFile>> select, RolloutOptions options)
+    /// <summary>Configuration management reloads all nodes at once, so their rollouts collide. Each waits for a different time.</summary>
+    public async Task<CommandResult> PublishWithRetryAsync(Func<FileChanges, List<OriginalFile>> select, RolloutOptions options)
     {
         var start = time.GetTimestamp();
         while (true)

@@ -5,28 +5,38 @@ using HaActors.Host.Revisions;
 namespace HaActors.Host.Admin.Rollout;
 
 /// <summary>
-/// Compares conflicting files with those of the other nodes. Configuration management writes the same content everywhere, and may reload
+/// Compares this node's files with those of the other nodes. Configuration management writes the same content everywhere, and may reload
 /// a node first that never had the cluster's version. Thread-safe.
 /// </summary>
-internal sealed class OriginalComparison(Reloader reloader, RevisionFollower follower, IRolloutNetwork network, IRolloutNode node)
+internal sealed class OriginalComparison(Reloader reloader, RevisionFollower follower, IRolloutNetwork network)
 {
-    // Keeps a request within one cluster message. Further conflicts are left to the node that had the cluster's version.
+    // Keeps a request within one cluster message.
     private const int MaxFiles = 200;
 
-    /// <summary>
-    /// Finds this node's changed files. They are not in conflict if a node that had the cluster's version has the same content, or if all
-    /// nodes have it. Only the former brings a revoked entry back, as the reload of that node would.
-    /// </summary>
+    /// <summary>Finds this node's changed files. A file is not in conflict if the reload of another node would publish the same.</summary>
     public async Task<FileChanges> FindChangesAsync(ConfigResult running, Deployment? deployment = null)
     {
         var changes = running.Overlay is null ? new FileChanges() : follower.Store.FindChangedFiles(running, deployment);
-        if (changes.Conflicts.Count is > 0 and <= MaxFiles && await ResolveAsync(changes.Conflicts) is { } resolved)
+        var conflicts = changes.Conflicts.FindAll(file => file.IsChanged);
+        if (conflicts.Count == 0)
+            return changes;
+
+        var peers = network.Members.Where(member => member.Name != reloader.Current.Services.Node.Name);
+        var responses = await Task.WhenAll(peers.Select(peer => CompareAsync(peer, conflicts.Select(file => (file.Path, file.Digest)))));
+        foreach (var file in conflicts.Where(file => responses.Any(same => same.GetValueOrDefault(file.Path))))
         {
-            changes.Edited.AddRange(resolved);
-            changes.Conflicts.Clear();
+            changes.Conflicts.Remove(file);
+            changes.Edited.Add(file with { Resalted = [] });
         }
 
         return changes;
+    }
+
+    /// <summary>Returns the <see cref="RolloutResponse.SameFiles"/> of a node.</summary>
+    public async Task<Dictionary<string, bool>> CompareAsync(ClusterNode peer, IEnumerable<(string Path, string Digest)> files)
+    {
+        var request = new RolloutRequest.CompareFiles(follower.Store.History.Head, files.Take(MaxFiles).ToDictionary());
+        return (await network.SendAsync(peer, request)).SameFiles ?? [];
     }
 
     /// <summary>Returns <see cref="RolloutResponse.SameFiles"/>.</summary>
@@ -35,25 +45,28 @@ internal sealed class OriginalComparison(Reloader reloader, RevisionFollower fol
         var store = follower.Store;
         var files = store.History.Contains(request.Known) ? store.FindChangedFiles(reloader.Loaded).All : [];
         return files.Where(file => request.Digests.GetValueOrDefault(file.Path) == file.Digest)
-            .ToDictionary(file => file.Path, file => file is { State: OriginalState.InSync or OriginalState.Changed, Conflict: null });
+            .ToDictionary(file => file.Path, file => file.State is OriginalState.InSync or OriginalState.Changed);
     }
 
-    private async Task<List<OriginalFile>?> ResolveAsync(List<OriginalFile> files)
+    /// <summary>Returns the <see cref="FileChanges.OutdatedMessage"/>, or an empty text.</summary>
+    public string DescribeOutdated()
     {
-        var settings = reloader.Current.Services;
-        var digests = files.DistinctBy(file => file.Path).ToDictionary(file => file.Path, file => file.Digest);
-        var request = new RolloutRequest.CompareFiles(follower.Store.History.Head, digests);
-        var members = network.Members;
-        var peers = members.Where(member => member.Name != settings.Node.Name);
-        var responses = await Task.WhenAll(peers.Select(async peer => (await network.SendAsync(peer, request)).SameFiles ?? []));
-        var roster = await node.GetRosterAsync(settings);
-        var areAllAsked = responses.Length > 0 && roster.Stopped.Count == 0 && !roster.Expected.Except(members).Any();
-        if (!files.TrueForAll(file => IsBasedOnCluster(file.Path) || (IsOnAllNodes(file.Path) && file.Conflict?.NeedsOperator != true)))
-            return null;
-        return files.ConvertAll(file => file.With(IsBasedOnCluster(file.Path) ? MergeConsent.Explicit : MergeConsent.SameOnAllNodes));
+        try
+        {
+            return reloader.Loaded.Overlay is null ? "" : follower.Store.FindChangedFiles(reloader.Loaded).OutdatedMessage ?? "";
+        }
+        catch (Exception e) when (RevisionException.IsExpected(e))
+        {
+            return e.Message;
+        }
+    }
 
-        bool IsBasedOnCluster(string path) => responses.Any(same => same.GetValueOrDefault(path));
-
-        bool IsOnAllNodes(string path) => areAllAsked && responses.All(same => same.ContainsKey(path));
+    /// <summary>Returns a line for each node that has outdated files. This node need not be a member yet.</summary>
+    public async Task<IEnumerable<string>> ListOutdatedAsync()
+    {
+        var self = reloader.Current.Services.Node.Name;
+        var peers = await Task.WhenAll(network.Members.Where(member => member.Name != self && reloader.Loaded.Overlay is not null)
+            .Select(async peer => (peer.Name, (await network.SendAsync(peer, new RolloutRequest.ListOutdated())).Text)));
+        return from each in peers.Append((Name: self, Text: DescribeOutdated())) where each.Text != "" select $"{each.Name}: {each.Text}";
     }
 }

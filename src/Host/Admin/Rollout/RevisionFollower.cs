@@ -31,6 +31,11 @@ internal sealed class RevisionFollower(Reloader reloader, IRolloutNetwork networ
     /// <summary>Whether the last synchronization has found a renewed certificate that the cluster lacks.</summary>
     public bool HasRenewals { get; private set; }
 
+    /// <summary>Whether it has found a <see cref="VariableValues.HasRotation"/>.</summary>
+    public bool HasRotation { get; private set; }
+
+    public VariableValues Variables => field ??= new(reloader, this, network, node);
+
     public RevisionFetcher Fetcher => new(Store, network);
 
     /// <summary>
@@ -64,6 +69,9 @@ internal sealed class RevisionFollower(Reloader reloader, IRolloutNetwork networ
         UpdateIgnoredEdits();
         UpdateChangedFiles();
         Store.Prune(reloader.Loaded.Overlay);
+        await Variables.RecordAsync();
+        HasRotation = Variables.HasRotation;
+        status.ReportVariables(Variables.Differing);
         status.ReportStorage(Store);
         return error;
     }
@@ -80,10 +88,8 @@ internal sealed class RevisionFollower(Reloader reloader, IRolloutNetwork networ
 
     /// <summary>Records which versions this machine has, so that a change right afterward is known to begin from them.</summary>
     /// <param name="supplied">The digests of the files that the cluster has just read here. They may have changed again already.</param>
-    /// <param name="fetched">The files whose next change begins from the head, even if the fetch has left them as they were.</param>
-    public void RecordOriginals(Dictionary<string, string> supplied, IEnumerable<string> fetched)
+    public void RecordOriginals(Dictionary<string, string> supplied)
     {
-        Store.SaveSeenRevisions(Store.SeenRevisions.ExceptBy(fetched, file => file.Key).ToDictionary());
         if (supplied.Count > 0)
             Store.SaveSeenFiles(supplied.UnionBy(Store.SeenFiles, file => file.Key).ToDictionary());
         // The files of a trial are not the cluster's version yet.

@@ -18,6 +18,12 @@ internal sealed class RevisionStatus(NodeProblems problems)
             + "and is not in effect here";
     }
 
+    /// <summary>Null if no variable differs.</summary>
+    public static string? DescribeVariables(List<string> differing) => differing.Count == 0
+        ? null
+        : $"This node's value of {NameList.Format(differing)} differs from the cluster's, and is not in effect. Give all nodes the same "
+            + $"value and restart them. To use this node's, run haactors config publish --variable {differing[0]}";
+
     /// <param name="isCurrent">Whether the node runs the latest revision that it knows of.</param>
     /// <param name="failure">Why the synchronization failed, or null.</param>
     public void Update(RevisionHistory history, HistoryComparison comparison, bool isCurrent, string? failure)
@@ -66,11 +72,14 @@ internal sealed class RevisionStatus(NodeProblems problems)
 
     public void ReportChangedFiles(FileChanges changes)
     {
-        Set(ProblemKind.IgnoredEdit, changes.Message, "files");
+        Set(ProblemKind.IgnoredEdit, changes.PendingMessage ?? changes.Refusals.Values.FirstOrDefault(), "files");
+        Set(ProblemKind.IgnoredEdit, changes.Rejected.Values.FirstOrDefault(), "certificate");
         Set(ProblemKind.IgnoredEdit, changes.ConflictMessage, "conflict");
         if (changes.Renewed.Count == 0)
             ReportRenewalFailure(null);
     }
+
+    public void ReportVariables(List<string> differing) => Set(ProblemKind.IgnoredEdit, DescribeVariables(differing), "variables");
 
     public void ReportChangedIncludes(string? message) => Set(ProblemKind.IgnoredEdit, message, "includes");
 

@@ -53,7 +53,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
 
     public RevisionFollower Follower { get; } = new(reloader, network, node, new RevisionStatus(problems));
 
-    public OriginalComparison Originals => field ??= new(reloader, Follower, network, node);
+    public OriginalComparison Originals => field ??= new(reloader, Follower, network);
 
     /// <summary>Null until the node has one.</summary>
     public IUpgradeAgent? Upgrades { get; set; }
@@ -99,7 +99,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         if (_ticks++ % TicksPerComparison == 0 || hasChanged || HasExpiredTrial)
         {
             await SynchronizeAsync();
-            Files?.PublishRenewals();
+            Files?.Automatic.Poll();
         }
     }
 
@@ -144,9 +144,9 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
     }
 
     /// <inheritdoc cref="RevisionFollower.RecordOriginals"/>
-    public Task RecordOriginalsAsync(Dictionary<string, string> supplied, params IEnumerable<string> fetched) => RunExclusiveAsync(() =>
+    public Task RecordOriginalsAsync(Dictionary<string, string> supplied) => RunExclusiveAsync(() =>
     {
-        Follower.RecordOriginals(supplied, fetched);
+        Follower.RecordOriginals(supplied);
         return Task.CompletedTask;
     });
 
@@ -170,11 +170,13 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
 
     private async Task<RolloutResponse> HandleAsync(RolloutRequest request) => request switch
     {
-        Reload { IsDryRun: true } => await PreviewReloadAsync(),
-        Reload => new() { Text = EnsureSuccess(await ReloadAsync()) },
+        Reload { IsDryRun: true } reload => await PreviewReloadAsync(new FileConsent(reload.AllowsRemoval)),
+        Reload reload => new() { Text = EnsureSuccess(await ReloadAsync(new FileConsent(reload.AllowsRemoval))) },
         GetHistory get => DescribeHistory(Store.History, get),
         GetChunk get => new() { Chunk = ReadChunk(Store, get) },
         CompareFiles compare => new() { SameFiles = Originals.Compare(compare) },
+        CompareVariables compare => new() { Variables = Follower.Variables.Compare(compare) },
+        ListOutdated => new() { Text = Originals.DescribeOutdated() },
         Prepare prepare => await RunExclusiveAsync(() => PrepareAsync(prepare)) with
         {
             Text = RenewLease(prepare.Rollout).Differences,
@@ -204,22 +206,25 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         return RolloutResponse.Done;
     }
 
-    private Task<CommandResult> ReloadAsync() =>
-        Files?.ReloadAsync(() => reloader.ReloadAsync(), new RolloutOptions("reload", _ => { })) ?? reloader.ReloadAsync();
-
-    private async Task<RolloutResponse> PreviewReloadAsync()
+    private Task<CommandResult> ReloadAsync(FileConsent consent)
     {
-        var next = Validate(source: null);
-        if (next is { Overlay.Id: var id, Own: { } own })
+        var options = new RolloutOptions("reload", _ => { }) { AllowsRemoval = consent.AllowsRemoval };
+        return Files?.ReloadAsync(() => reloader.ReloadAsync(consent: consent), options) ?? reloader.ReloadAsync(consent: consent);
+    }
+
+    private async Task<RolloutResponse> PreviewReloadAsync(FileConsent consent)
+    {
+        var next = Validate(source: null, consent);
+        if (next is { Overlay: { } overlay, Own: { } own })
         {
             var changes = await Originals.FindChangesAsync(next);
-            RevisionException.ThrowIfAny(changes.Errors);
-            if (changes.Publishable.Count > 0 && Store.ReadBundle(id) is { } stored)
+            RevisionException.ThrowIfAny(changes.Refusals.Values.Append(changes.FindObstacle(consent.AllowsRemoval)).OfType<string>());
+            var source = reloader.Source with
             {
-                var bundle = FileChanges.Apply(stored, changes.Publishable);
-                var source = reloader.Source with { Read = (reader, number) => reader.ReadDocument(own, Store.Unpack(id, bundle), number) };
-                next = await WithoutPruningAsync(() => Validate(source));
-            }
+                Read = (reader, number) => reader.ReadDocument(own, Store.Preview(overlay, changes.Publishable), number),
+            };
+            if (changes.Publishable.Count > 0)
+                next = await WithoutPruningAsync(() => Validate(source, consent));
         }
 
         return new()
@@ -332,9 +337,9 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         return Interlocked.Exchange(ref _trial, null);
     }
 
-    private ConfigResult Validate(ConfigSource? source)
+    private ConfigResult Validate(ConfigSource? source, FileConsent? consent = null)
     {
-        var (read, errors) = reloader.Validate(source);
+        var (read, errors) = reloader.Validate(source, consent);
         RevisionException.ThrowIfAny(errors);
         return read;
     }

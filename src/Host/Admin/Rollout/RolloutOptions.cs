@@ -15,7 +15,7 @@ internal sealed record RolloutOptions(string Issuer, Action<string> Progress)
     /// <summary>True if the operator is at a terminal, and can confirm a change about which a script would only be warned.</summary>
     public bool IsInteractive { get; init; }
 
-    /// <summary>True if the operator allows the change to remove services, and to undo what was applied on another node.</summary>
+    /// <summary>True if the operator allows the change to remove services, empty a list, or undo an edit from another node.</summary>
     public bool AllowsRemoval { get; init; }
 
     /// <summary>True if the operator accepts the risk of a fork from a change without a majority of the nodes.</summary>
@@ -30,5 +30,15 @@ internal sealed record RolloutOptions(string Issuer, Action<string> Progress)
     /// <inheritdoc cref="Revisions.Deployment.Published"/>
     public IReadOnlyList<string> Published { get; init; } = [];
 
+    /// <summary>The environment variables that take this node's value.</summary>
+    public IReadOnlyList<string> Variables { get; init; } = [];
+
     public string Comment { get; init; } = "";
+
+    /// <summary>
+    /// For a change of only files or variables. It has no watch, as for a reload of a single node. An unrelated failure of a server must
+    /// not bring a deleted user back.
+    /// </summary>
+    public RolloutOptions ForPublication(string comment) =>
+        this with { Watches = false, IsPublication = true, Comment = comment[..Math.Min(comment.Length, MaxCommentLength)] };
 }

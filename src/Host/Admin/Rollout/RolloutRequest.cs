@@ -17,6 +17,8 @@ namespace HaActors.Host.Admin.Rollout;
 [JsonDerivedType(typeof(GetHistory), "get-history")]
 [JsonDerivedType(typeof(GetChunk), "get-chunk")]
 [JsonDerivedType(typeof(CompareFiles), "compare-files")]
+[JsonDerivedType(typeof(CompareVariables), "compare-variables")]
+[JsonDerivedType(typeof(ListOutdated), "list-outdated")]
 [JsonDerivedType(typeof(Prepare), "prepare")]
 [JsonDerivedType(typeof(Renew), "renew")]
 [JsonDerivedType(typeof(Activate), "activate")]
@@ -39,7 +41,11 @@ internal abstract record RolloutRequest
     public sealed record Revoke(string Id) : RolloutRequest;
 
     /// <summary>Reloads the node's own file, or only validates it.</summary>
-    public sealed record Reload(bool IsDryRun) : RolloutRequest;
+    public sealed record Reload(bool IsDryRun) : RolloutRequest
+    {
+        /// <inheritdoc cref="RolloutOptions.AllowsRemoval"/>
+        public bool AllowsRemoval { get; init; }
+    }
 
     /// <summary>Requests the revision history. The node returns it only if it descends from <paramref name="Known"/>.</summary>
     public sealed record GetHistory(Revision Known) : RolloutRequest
@@ -55,6 +61,14 @@ internal abstract record RolloutRequest
     /// <param name="Known">The sender's revision. A node that lacks it reports no files.</param>
     /// <param name="Digests">By path.</param>
     public sealed record CompareFiles(Revision Known, Dictionary<string, string> Digests) : RolloutRequest;
+
+    /// <summary>Compares the node's environment variables with the sender's. Release 0.12 returns an error.</summary>
+    /// <param name="Digests">By name.</param>
+    /// <param name="Endpoints">Those of all members.</param>
+    public sealed record CompareVariables(Dictionary<string, string> Digests, string[] Endpoints) : RolloutRequest;
+
+    /// <summary>Requests the <see cref="FileChanges.OutdatedMessage"/>. Release 0.12 returns an error.</summary>
+    public sealed record ListOutdated : RolloutRequest;
 
     /// <summary>Reserves the node for a rollout, downloads the bundle and validates it. Returns the differences.</summary>
     /// <param name="Base">The revision that the rollout replaces.</param>
@@ -128,6 +142,10 @@ internal sealed record RolloutResponse
     /// <summary>The files with the same content, and whether each is based on the cluster's version on this node.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Dictionary<string, bool>? SameFiles { get; init; }
+
+    /// <summary>By name.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Dictionary<string, VariableState>? Variables { get; init; }
 
     public byte[] Chunk { get; init; } = [];
 

@@ -58,12 +58,13 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<ClusterN
     }
 
     /// <summary>Reloads one node after the other, and stops at the first failure.</summary>
-    public async Task ReloadAsync()
+    public async Task ReloadAsync(bool allowsRemoval)
     {
         foreach (var node in nodes)
         {
             HasActivated = true;
-            progress($"{node.Name}: {(await RequireAsync([node], new Reload(IsDryRun: false)))[0].Response.Text}");
+            var request = new Reload(IsDryRun: false) { AllowsRemoval = allowsRemoval };
+            progress($"{node.Name}: {(await RequireAsync([node], request))[0].Response.Text}");
         }
     }
 

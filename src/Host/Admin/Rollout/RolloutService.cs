@@ -26,6 +26,8 @@ internal sealed class RolloutService
         _agent = new RolloutAgent(reloader, _network, node, services.Problems, TimeProvider.System);
         Coordinator = new RolloutCoordinator(reloader, _agent, _network, node, TimeProvider.System);
         _agent.Files = Coordinator.Files;
+        if (!services.IsUpgraded)
+            Coordinator.Files.Automatic.RecordStart();
         Joins = new JoinServer(new InvitingNode(reloader, Coordinator, _agent.Follower, _network, Node), TimeProvider.System);
         _agent.Invitations = Joins.Invitations;
         Revoker = new TokenRevoker(Joins.Invitations, _network, node);
@@ -41,6 +43,9 @@ internal sealed class RolloutService
     public IRolloutNetwork Network => _network;
 
     public IRolloutNode Node { get; }
+
+    /// <inheritdoc cref="OriginalComparison.ListOutdatedAsync"/>
+    public Task<IEnumerable<string>> ListOutdatedFilesAsync() => _agent.Originals.ListOutdatedAsync();
 
     public void AcceptUpgrades(IUpgradeAgent upgrades) => _agent.Upgrades = upgrades;
 

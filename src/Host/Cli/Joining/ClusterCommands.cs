@@ -113,7 +113,7 @@ internal sealed class ClusterCommands(TextWriter output, TextWriter errors)
                 (null, true) => await EditTarget.OpenLocalAsync(node, ConfigOf(parsed), output),
                 (null, false) => await EditTarget.OpenAsync(node, ConfigOf(parsed), consent, output),
                 ({ Length: > 0 } name, false) =>
-                    await SharedFileTarget.FetchAsync(node, Path.GetFullPath(name), consent.AllowsMinority, output),
+                    await SharedFileTarget.FetchAsync(node, Path.GetFullPath(name), consent, output),
                 _ => throw new RevisionException("FILE: must be a path, and cannot be combined with --local"),
             };
             return await new EditCommand(target, EditCommand.RunEditor, keyboard, output, errors).RunAsync();

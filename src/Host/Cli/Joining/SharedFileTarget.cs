@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Revisions;
@@ -7,23 +8,23 @@ using HaActors.PbmProtocol;
 namespace HaActors.Host.Cli.Joining;
 
 /// <summary>For <c>haactors edit FILE</c>: the cluster's version of a file that the configuration names, in whatever encoding.</summary>
-internal sealed record SharedFileTarget(LocalNode Node, string Name, byte[] Original, bool AllowsMinority, TextWriter Output)
+internal sealed record SharedFileTarget(LocalNode Node, string Name, byte[] Original, EditConsent Consent, TextWriter Output)
     : EditTarget(Text: "", Node.DraftFolder)
 {
     public override byte[] Content => Original;
 
     public override bool NeedsPreview => false;
 
-    public static async Task<EditTarget> FetchAsync(LocalNode node, string name, bool allowsMinority, TextWriter output)
+    public static async Task<EditTarget> FetchAsync(LocalNode node, string name, EditConsent consent, TextWriter output)
     {
         if (node.DraftFolder is not { } folder)
-            return new SharedFileTarget(node, name, await ReceiveAsync(node, name), allowsMinority, output);
+            return new SharedFileTarget(node, name, await ReceiveAsync(node, name), consent, output);
 
         var copy = Path.Combine(folder, $"fetch-{RandomNumberGenerator.GetHexString(8, lowercase: true)}");
         await node.QueryAsync("config", "fetch", "-file", name, "-into", copy);
         try
         {
-            return new SharedFileTarget(node, name, await File.ReadAllBytesAsync(copy), allowsMinority, output);
+            return new SharedFileTarget(node, name, await File.ReadAllBytesAsync(copy), consent, output);
         }
         finally
         {
@@ -70,7 +71,10 @@ internal sealed record SharedFileTarget(LocalNode Node, string Name, byte[] Orig
     {
         if (HasOriginalContent(draft))
             return new Answer(CommandResult.NoChange.Text, Final: true, AnswerKind.Output) { IsUnchanged = true };
-        string[] guards = ["-base", ConfigBundle.IdOf(Original), "-allow-minority", YesOrNo(AllowsMinority)];
+        string[] guards = ["-base", ConfigBundle.IdOf(Original), "-allow-minority", YesOrNo(Consent.AllowsMinority)];
+        // Release 0.12 lacks the switch, and runs until the upgrade.
+        if (Consent.AllowsRemoval && ConfigReadContext.CountEntries(await File.ReadAllBytesAsync(draft)) == 0)
+            guards = [.. guards, "-allow-removal", "yes"];
         return await Node.RunWithDraftAsync(Output, draft, ["config", "publish", "-file", Name, "-draft", draft, .. guards, .. switches]);
     }
 }

@@ -57,7 +57,7 @@ public sealed class AppliedContentTests : IDisposable
         foreach (var address in new[] { "192.0.2.1", "192.0.2.2" })
             Assert.True((await _cluster.ApplyAsync(2, $"ha.clients.banned = [\"{_cluster.Files.Write("list", address)}\"]")).Changed);
 
-        await H3.Coordinator.RollBackAsync(null, _cluster.Options);
+        await H3.Coordinator.RollBackAsync(null, _cluster.Options, RollbackFiles.Restore);
 
         Assert.Equal("192.0.2.1/32", $"{Assert.Single(H3.Services.Clients.Banned)}");
         Assert.Single(Directory.GetDirectories(Path.Combine(H3.StoreFolder, "files")));

@@ -1,5 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
+using HaActors.Config;
 using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Revisions;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.Rollout;
@@ -13,6 +15,12 @@ public sealed class PublishedCertificateTests : IDisposable
     private RolloutCluster.Node H1 => _cluster.Nodes[0];
 
     private string Live => Path.Combine(_cluster.Files.Folder, "live");
+
+    private string Chain => $"{Live}/shop.test/fullchain.pem";
+
+    private string Line => $"ha.frontends.www.tls.certificates = [\"{Live}\"]";
+
+    private string Served => H1.Services.Frontends[0].Tls!.Certificates[0].Pem!.Chain.TrimEnd();
 
     private IEnumerable<string> Published =>
         _cluster.Nodes[2].Services.Frontends[0].Tls!.Certificates.Select(each => each.Origin!.Pem!.Chain.TrimEnd());
@@ -109,19 +117,101 @@ public sealed class PublishedCertificateTests : IDisposable
         Assert.Equal([applied], Published);
     }
 
-    [Fact]
-    public async Task Self_signed_certificate_replaces_that_of_an_authority_only_with_a_reload()
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public async Task Certificate_with_another_root_needs_the_command_that_is_named(bool isShared, bool isSelfSigned)
     {
-        var applied = await ApplyAsync();
+        var good = Issue("shop.test", days: 30);
+        H1.WriteOwnFile(isShared ? "" : Line);
+        await (isShared ? _cluster.ApplyAsync(1, Line) : H1.ReloadAsync());
+        using var staging = new TestCa();
         using var placeholder = TestCa.SelfSigned("shop.test", TimeSpan.FromDays(399));
         using var key = placeholder.GetECDsaPrivateKey()!;
-        Write("shop.test", placeholder.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
+        var next = isSelfSigned ? placeholder.ExportCertificatePem() : Issue("shop.test", days: 90, staging);
+        if (isSelfSigned)
+            Write("shop.test", next, key.ExportPkcs8PrivateKeyPem());
+        if (isShared)
+            await H1.RestartAsync();
 
         await PollAsync();
-        Assert.Equal([applied], Published);
+        var reload = await H1.ReloadAsync();
 
+        Assert.Equal((true, good), (reload.Ok, Served));
+        Assert.EndsWith($"haactors config publish {Chain}", reload.Warning);
+        Assert.True((await H1.Coordinator.Copies.ReplaceAsync(Chain, _cluster.Options)).Ok);
+        Assert.Equal(next, Served);
+    }
+
+    [Fact]
+    public async Task Deployment_takes_a_certificate_with_another_root_only_with_publish()
+    {
+        var good = await ApplyAsync();
+        using var other = new TestCa();
+        var next = Issue("shop.test", days: 90, other);
+
+        Assert.Contains("config publish", (await _cluster.ApplyAsync(3, Line)).Warning);
+        Assert.Equal([good], Published);
+
+        await _cluster.ApplyAsync(3, Line, _cluster.Options with { Published = [Live] });
+        Assert.Equal([next], Published);
+    }
+
+    [Fact]
+    public async Task Published_earlier_certificate_stays_although_a_node_still_has_the_later_one()
+    {
+        var good = await ApplyAsync();
+        var goodKey = File.ReadAllText($"{Live}/shop.test/privkey.pem");
+        var later = Issue("shop.test", days: 90);
+        var laterKey = File.ReadAllText($"{Live}/shop.test/privkey.pem");
+        await PollAsync();
+        H1.IsUp = false;
+        Write("shop.test", good, goodKey);
+        Assert.True((await _cluster.Nodes[2].Coordinator.Copies.ReplaceAsync(Chain, _cluster.Options)).Ok);
+
+        Write("shop.test", later, laterKey);
+        await H1.RestartAsync();
+        await PollAsync();
+
+        Assert.Equal([good], Published);
+        Assert.Equal(good, Served);
+    }
+
+    [Fact]
+    public async Task Deployment_repeats_a_removal_from_a_folder_after_its_rollback()
+    {
+        Issue("wiki.test", days: 30);
+        var shop = await ApplyAsync();
+        var export = ConfigLoader.Load(_cluster.Files.Write("export", H1.Coordinator.Export()));
+        Directory.Delete($"{Live}/wiki.test", recursive: true);
+        await H1.Coordinator.ApplyAsync(() => export, _cluster.Options);
+        await H1.Coordinator.RollBackAsync(null, _cluster.Options);
+        Assert.Equal(2, Published.Count());
+
+        Assert.True((await H1.Coordinator.ApplyAsync(() => export, _cluster.Options with { AllowsRemoval = true })).Ok);
+
+        Assert.Equal([shop], Published);
+    }
+
+    [Fact]
+    public async Task Outdated_file_of_authorities_does_not_restore_a_removed_one()
+    {
+        using var removed = new TestCa();
+        using var added = new TestCa();
+        string WriteAuthorities(params TestCa[] all) =>
+            _cluster.Files.Write("clients", string.Join('\n', all.Select(ca => File.ReadAllText(ca.CaFile))));
+        await ApplyAsync($"ha.frontends.www.tls.client-ca = \"{WriteAuthorities(_ca, removed)}\"");
+        _cluster.HaveSameFiles = false;
+        _cluster.Nodes[2].IsUp = false;
+        WriteAuthorities(_ca);
         await H1.ReloadAsync();
-        Assert.Equal([placeholder.ExportCertificatePem()], Published);
+        WriteAuthorities(_ca, removed, added);
+        await _cluster.Nodes[2].RestartAsync();
+
+        Assert.Contains($"restores {removed.RootCertificate.Subject}", (await _cluster.Nodes[2].ReloadAsync()).Text);
+        await Assert.ThrowsAsync<RevisionException>(() => H1.Coordinator.RollBackAsync(null, _cluster.Options));
     }
 
     [Fact]
@@ -158,7 +248,7 @@ public sealed class PublishedCertificateTests : IDisposable
         var other = _ca.Issue("other.test");
         Write("shop.test", File.ReadAllText(other.Certificate), File.ReadAllText(other.Key));
         _cluster.HaveSameFiles = false;
-        Assert.True((await _cluster.ApplyAsync(4, line, via: 2)).Ok);
+        Assert.True((await _cluster.ApplyAsync(4, line, _cluster.Options with { Published = [Live] }, via: 2)).Ok);
         Assert.Equal([File.ReadAllText(other.Certificate)], Published);
     }
 
@@ -183,15 +273,11 @@ public sealed class PublishedCertificateTests : IDisposable
         return chain;
     }
 
-    private async Task PollAsync()
-    {
-        await H1.Agent.PollAsync();
-        await H1.Coordinator.Files.Renewal;
-    }
+    private Task PollAsync() => H1.PollAsync();
 
-    private string Issue(string name, int days)
+    private string Issue(string name, int days, TestCa? ca = null)
     {
-        var issued = _ca.Issue(name, validFor: TimeSpan.FromDays(days));
+        var issued = (ca ?? _ca).Issue(name, validFor: TimeSpan.FromDays(days));
         var chain = File.ReadAllText(issued.Certificate);
         Write(name, chain, File.ReadAllText(issued.Key));
         return chain;

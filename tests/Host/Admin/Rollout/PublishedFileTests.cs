@@ -1,7 +1,9 @@
 using HaActors.Actors.Messages;
 using HaActors.Config;
 using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Cli;
 using HaActors.Host.Revisions;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.Rollout;
 
@@ -41,11 +43,11 @@ public sealed class PublishedFileTests : IDisposable
     }
 
     [Theory]
-    [InlineData(1, 3)]
-    [InlineData(2, 2)]
-    [InlineData(3, 3)]
-    [InlineData(4, 4)]
-    public async Task Node_that_has_missed_two_versions_of_a_list_publishes_only_a_change(int version, int expected)
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    [InlineData(3, true)]
+    [InlineData(4, false)]
+    public async Task Node_that_has_missed_two_versions_of_a_list_undoes_neither(int version, bool isAccepted)
     {
         await ApplyListAsync();
         _cluster.HaveSameFiles = false;
@@ -55,10 +57,9 @@ public sealed class PublishedFileTests : IDisposable
         File.SetLastWriteTimeUtc(WriteList(version), DateTime.UtcNow.AddDays(1));
         await H3.RestartAsync();
 
-        Assert.True((await H3.ReloadAsync()).Ok);
+        Assert.Equal(isAccepted, (await H3.ReloadAsync()).Ok);
 
-        Assert.Equal([$"192.0.2.{expected}/32"], Banned);
-        Assert.Empty(H3.Problems.Current);
+        Assert.Equal(["192.0.2.3/32"], Banned);
     }
 
     [Fact]
@@ -72,17 +73,6 @@ public sealed class PublishedFileTests : IDisposable
         await PublishAsync(3);
 
         Assert.Equal(["192.0.2.3/32"], Banned);
-    }
-
-    [Fact]
-    public async Task List_may_be_corrected_after_its_rollback()
-    {
-        await ApplyListAsync();
-        _cluster.HaveSameFiles = false;
-        await PublishAsync(2);
-        await H3.Coordinator.RollBackAsync(null, _cluster.Options);
-
-        await PublishAsync(3);
     }
 
     [Fact]
@@ -107,7 +97,7 @@ public sealed class PublishedFileTests : IDisposable
         await ApplyListAsync();
         await PublishAsync(2);
         await PublishAsync(1);
-        await H1.Coordinator.RollBackAsync(null, _cluster.Options);
+        await H1.Coordinator.RollBackAsync(null, _cluster.Options, RollbackFiles.Restore);
 
         Assert.Contains("not in use", (await H1.ReloadAsync()).Warning);
         Assert.Equal(["192.0.2.2/32"], Banned);
@@ -160,6 +150,38 @@ public sealed class PublishedFileTests : IDisposable
         Assert.Equal(["192.0.2.1/32"], Banned);
     }
 
+    [Theory]
+    [InlineData("192.0.2.4", true, "Run haactors reload")]
+    [InlineData("192.0.2.256", false, "must be an address")]
+    public async Task Check_validates_a_changed_file(string content, bool isGood, string message)
+    {
+        await ApplyListAsync();
+        File.WriteAllText(WriteList(1), content);
+
+        var (status, errors) = Check(H1);
+
+        Assert.Equal(isGood, status == 0);
+        Assert.Contains(message, errors);
+        Assert.DoesNotContain("haactors-", errors.Replace(_cluster.Files.Folder, ""));
+    }
+
+    [Theory]
+    [InlineData(1, "Outdated on this node")]
+    [InlineData(4, "would undo a later change")]
+    public async Task Check_only_notes_an_outdated_file_and_a_conflict(int version, string note)
+    {
+        await ApplyListAsync();
+        H3.IsUp = false;
+        await PublishAsync(2);
+        WriteList(version);
+        await H3.RestartAsync();
+
+        var (status, errors) = Check(H3);
+
+        Assert.Equal(0, status);
+        Assert.Contains(note, errors);
+    }
+
     [Fact]
     public async Task Reload_of_all_nodes_makes_one_revision()
     {
@@ -209,6 +231,12 @@ public sealed class PublishedFileTests : IDisposable
         Assert.Equal(RevisionHistory.MaxLineage, history.Lineage.Length);
         Assert.All([edit, stopped], revision => Assert.True(history.Contains(revision)));
         Assert.False(history.Contains(history.Head with { Node = "h2" }));
+    }
+
+    private static (int Status, string Errors) Check(RolloutCluster.Node node)
+    {
+        using var errors = new StringWriter();
+        return (CheckCommand.Run(node.OwnFile, TestConfig.Machine, TextWriter.Null, errors, node.StateFolder), $"{errors}");
     }
 
     private string WriteList(int version) => _cluster.Files.Write("list", $"192.0.2.{version}");

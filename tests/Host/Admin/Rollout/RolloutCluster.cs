@@ -58,6 +58,9 @@ internal sealed class RolloutCluster : IDisposable
 
     public IReadOnlyList<string> StoppedSeeds { get; set; } = [];
 
+    /// <summary>The names of the nodes that have left for good.</summary>
+    public List<string> Forgotten { get; } = [];
+
     public IEnumerable<int> Weights => Nodes.Select(node => node.Weight);
 
     /// <summary>The weight identifies the configuration.</summary>
@@ -102,6 +105,9 @@ internal sealed class RolloutCluster : IDisposable
         public bool IsUp { get; set; } = true;
 
         public List<string> VipConflicts { get; } = [];
+
+        /// <summary>The environment variables of the next start.</summary>
+        public Dictionary<string, string> Variables { get; } = [];
 
         public bool IsDiskFull { get; set; }
 
@@ -149,7 +155,16 @@ internal sealed class RolloutCluster : IDisposable
             """);
 
         /// <summary>Runs <c>haactors reload</c>.</summary>
-        public Task<CommandResult> ReloadAsync() => Coordinator.Files.ReloadAsync(() => Reloader.ReloadAsync(), _cluster.Options);
+        public Task<CommandResult> ReloadAsync(bool allowsRemoval = false) => Coordinator.Files.ReloadAsync(
+            () => Reloader.ReloadAsync(consent: new FileConsent(allowsRemoval)), _cluster.Options with { AllowsRemoval = allowsRemoval });
+
+        /// <summary>Synchronizes, and awaits the publications that need no command.</summary>
+        public async Task PollAsync()
+        {
+            await Agent.SynchronizeAsync();
+            Coordinator.Files.Automatic.Poll();
+            await Coordinator.Files.Automatic.Running;
+        }
 
         /// <summary>Starts a new process. Returns its errors.</summary>
         public async Task<string> RestartAsync()
@@ -183,8 +198,11 @@ internal sealed class RolloutCluster : IDisposable
 
         public Task<ClusterRoster> GetRosterAsync(NodeConfiguration settings) => Task.FromResult(new ClusterRoster(
             Members,
-            [.. Seeds.Select(Identify).Except(Members), .. _cluster.StoppedSeeds.Select(seed => new ClusterNode(seed, seed))],
-            Forgotten: []));
+            [
+                .. Seeds.Except(_cluster.Forgotten).Select(Identify).Except(Members),
+                .. _cluster.StoppedSeeds.Select(seed => new ClusterNode(seed, seed)),
+            ],
+            _cluster.Forgotten));
 
         public Task<IReadOnlyDictionary<string, ServiceState>> GetServiceStatesAsync(NodeConfiguration settings) =>
             Task.FromResult<IReadOnlyDictionary<string, ServiceState>>(new Dictionary<string, ServiceState>
@@ -220,6 +238,7 @@ internal sealed class RolloutCluster : IDisposable
             Assert.Empty(start.Errors);
             Reloader = new Reloader(loader, start, () => TestConfig.Machine)
             {
+                ReadVariable = new Dictionary<string, string>(Variables).GetValueOrDefault,
                 Apply = next =>
                 {
                     Activated.Add(next.Backends[0].Servers[0].Weight);
@@ -229,6 +248,7 @@ internal sealed class RolloutCluster : IDisposable
             Agent = new RolloutAgent(Reloader, this, this, Problems, _cluster.Clock);
             Coordinator = new RolloutCoordinator(Reloader, Agent, this, this, _cluster.Clock);
             Agent.Files = Coordinator.Files;
+            Agent.Files.Automatic.RecordStart();
         }
     }
 }

@@ -21,12 +21,11 @@ public sealed class SharedMailMapTests : IDisposable
     public void Dispose() => _cluster.Dispose();
 
     [Theory]
-    [InlineData("alice 1", "alice 1, carol 2", "alice 1, dave 2", "alice 1, carol 2, dave 2")]
-    [InlineData("alice 1, bob 1", "alice 2, bob 1", "alice 1, bob 2", "alice 2, bob 2")]
-    [InlineData("alice 2, bob 2", "bob 2", "alice 2, bob 2, dave 2", "bob 2, dave 2")]
-    [InlineData("alice 2", "carol 2", "dave 2", "carol 2, dave 2")]
-    [InlineData("alice 1", "alice 1, carol 2", "alice 1, Carol 1", "alice 1, Carol 1")]
-    public async Task Reload_of_an_outdated_map_applies_only_its_changed_lines(string start, string onH1, string onH3, string expected)
+    [InlineData("alice 1", "alice 1, carol 2", "alice 1, carol 2, dave 2", true)]
+    [InlineData("alice 1", "alice 1, carol 2", "alice 1, dave 2", false)]
+    [InlineData("alice 1, bob 1", "alice 2, bob 1", "alice 1, bob 2", false)]
+    [InlineData("alice 1", "alice 1, carol 2", "alice 1, Carol 1", false)]
+    public async Task Reload_of_an_outdated_map_undoes_no_move(string start, string onH1, string onH3, bool isPublished)
     {
         Write(start);
         Assert.True((await _cluster.ApplyAsync(2, Settings)).Ok);
@@ -38,8 +37,8 @@ public sealed class SharedMailMapTests : IDisposable
 
         var result = await H3.ReloadAsync();
 
-        Assert.True(result.Ok, result.Text);
-        Assert.DoesNotContain("admitted", $"{result.Text} {result.Warning}");
+        var expected = isPublished ? onH3 : onH1;
+        Assert.Equal(isPublished, result.Ok);
         Assert.All(_cluster.Nodes, node => Assert.Equal(
             Format(expected).Order(), File.ReadAllLines(Assert.Single(node.Reloader.Loaded.Overlay!.Files).Copy).Order()));
     }

@@ -39,7 +39,7 @@ public sealed class SharedPasswordTests : IAsyncLifetime, IDisposable
         await DeleteBobAsync(leftOnH3: "alice bob carol");
         ChangePasswordOfBob();
 
-        Assert.Contains("did not begin from the cluster's version", (await H3.ReloadAsync()).Text);
+        Assert.Contains("(restores bob)", (await H3.ReloadAsync()).Text);
         Assert.False((await H3.Coordinator.ReloadAsync("h3", _cluster.Options with { IsDryRun = true })).Ok);
         await H3.RestartAsync();
         await H3.Agent.SynchronizeAsync();
@@ -64,22 +64,6 @@ public sealed class SharedPasswordTests : IAsyncLifetime, IDisposable
         Assert.True((await H3.ReloadAsync()).Ok);
 
         Assert.Equal("alice bob carol", Users);
-    }
-
-    [Theory]
-    [InlineData(true, "alice bob dave")]
-    [InlineData(false, "alice")]
-    public async Task Content_that_no_node_has_based_on_the_current_version_needs_all_nodes(bool areAllUp, string expected)
-    {
-        Assert.True((await ReplaceWithDraftAsync("alice")).Ok);
-        _cluster.HaveSameFiles = true;
-        Write("alice bob dave");
-        ChangePasswordOfBob();
-        H3.IsUp = areAllUp;
-
-        Assert.Equal(areAllUp, (await H1.ReloadAsync()).Ok);
-
-        Assert.Equal(expected, Users);
     }
 
     [Fact]
@@ -107,21 +91,6 @@ public sealed class SharedPasswordTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData("alice bob")]
-    [InlineData("alice bob carol")]
-    public async Task Apply_of_a_new_password_for_a_deleted_user_needs_consent(string left)
-    {
-        await DeleteBobAsync(left);
-        ChangePasswordOfBob();
-
-        Assert.Contains("--allow-removal", (await _cluster.ApplyAsync(3, Line, via: 2)).Text);
-        Assert.Equal("alice", Users);
-
-        Assert.True((await _cluster.ApplyAsync(3, Line, _cluster.Options with { AllowsRemoval = true }, via: 2)).Ok);
-        Assert.Equal(left, Users);
-    }
-
-    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Export_fails_with_an_unreadable_file_but_not_with_an_absent_one(bool wasReadable)
@@ -142,17 +111,6 @@ public sealed class SharedPasswordTests : IAsyncLifetime, IDisposable
 
         Task<CommandResult> ApplyExportAsync(Func<string, string> edit) =>
             H1.Coordinator.ApplyAsync(() => ConfigLoader.FromText("export", edit(H1.Coordinator.Export())), _cluster.Options);
-    }
-
-    [Fact]
-    public async Task Consent_to_removals_does_not_restore_a_separately_deleted_user()
-    {
-        await DeleteBobAsync(leftOnH3: "alice bob carol");
-
-        var result = await _cluster.ApplyAsync(3, Line, _cluster.Options with { AllowsRemoval = true }, via: 2);
-
-        Assert.Contains("not admitted: bob", result.Warning);
-        Assert.Equal("alice carol", Users);
     }
 
     [Fact]
@@ -185,18 +143,6 @@ public sealed class SharedPasswordTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Repeated_rollback_still_leaves_a_deleted_user_out()
-    {
-        Write("alice");
-        Assert.True((await _cluster.ApplyAsync(3, Line)).Ok);
-        Assert.True((await H1.Coordinator.RollBackAsync(1, _cluster.Options)).Ok);
-
-        Assert.True((await H3.Coordinator.RollBackAsync(1, _cluster.Options)).Ok);
-
-        Assert.Equal("alice", Users);
-    }
-
-    [Fact]
     public async Task Rollback_keeps_a_file_whose_revision_was_pruned_and_whose_key_was_removed()
     {
         await PublishAsync("alice");
@@ -217,15 +163,16 @@ public sealed class SharedPasswordTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Change_of_a_version_that_was_rolled_back_applies_only_that_change()
+    public async Task Reload_with_a_conflict_publishes_no_other_file()
     {
-        await PublishAsync("alice bob mallory");
-        await H1.Coordinator.RollBackAsync(null, _cluster.Options);
-        Write("alice bob mallory carol");
+        var list = _cluster.Files.Write("list", "192.0.2.1");
+        await _cluster.ApplyAsync(2, $"{Line}ha.clients.banned = [\"{list}\"]");
+        await DeleteBobAsync(leftOnH3: "alice bob carol");
+        File.WriteAllText(list, "192.0.2.2");
 
-        Assert.True((await H1.ReloadAsync()).Ok);
+        Assert.False((await H3.ReloadAsync()).Ok);
 
-        Assert.Equal("alice bob carol", Users);
+        Assert.Equal(3, H3.History.Head.Number);
     }
 
     [Fact]

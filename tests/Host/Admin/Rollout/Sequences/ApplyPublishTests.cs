@@ -39,7 +39,7 @@ public sealed class ApplyPublishTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task File_outside_the_path_is_still_merged()
+    public async Task Unchanged_file_outside_the_path_is_left_out()
     {
         await _walk.RunAsync("h2 edit 1");
 

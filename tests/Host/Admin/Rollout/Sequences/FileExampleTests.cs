@@ -1,213 +1,176 @@
-using HaActors.Host.Admin.Commands;
-using HaActors.Host.Revisions;
-using static HaActors.Host.Tests.Admin.Rollout.RolloutCluster;
-
 namespace HaActors.Host.Tests.Admin.Rollout.Sequences;
 
-/// <summary>Short sequences on a pair whose first revision admits the clients 1 and 2.</summary>
+/// <summary>Named sequences of <see cref="FileWalk"/>. "2:7" is user 2 with the seventh hash.</summary>
 [Trait("Tier", "Full")]
-public sealed class FileExampleTests : IDisposable
+public sealed class FileExampleTests
 {
-    private FileSite _site = null!;
-
-    private Node H1 => _site.Cluster.Nodes[0];
-
-    private Node H2 => _site.Cluster.Nodes[1];
-
-    private string Admitted => FilePromises.Format(_site.Admitted);
-
-    public void Dispose() => _site.Dispose();
-
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Deployment_that_is_repeated_after_a_rollback_applies_all_its_files(bool startsFromExport)
+    [InlineData(AccessUse.Passwords, "h2 reload 1 2 3, h1 reload 1 2 4", "drops 3")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1, h2 reload 1 2:7", "restores 2")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1 2:7, h2 reload 1 2 3", "changes 2")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1:7 2:7, h2 reload 1 2 3", "changes 1, 2")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1 2:7, h2 reload 1 2:8, h1 reload 1 2:7 3", "changes 2")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1, h1 restore, h1 reload 1 3", "drops 2")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1, h2 force 1 2 3", "restores 2")]
+    [InlineData(AccessUse.Passwords, "h1 apply 1, h2 apply", "restores 2")]
+    [InlineData(AccessUse.Allowed, "h1 reload 1 2 3, h1 reload 1 2 4, h2 reload 1 2 3 4", "restores 10.1.0.3/32")]
+    [InlineData(AccessUse.Banned, "h1 reload 1 2 3, h2 reload 1 2 4", "drops 10.1.0.3/32")]
+    [InlineData(AccessUse.KeyAcl, "h1 reload 1 3, h2 reload 1 4", "drops 1 entry")]
+    public async Task File_that_undoes_a_later_change_is_refused_until_it_is_published(AccessUse use, string steps, string entries)
     {
-        await StartAsync(AccessUse.Passwords);
-        _site.WriteAccess(H1, [new(1, Password: 9), new(2)]);
-        _site.WriteBlocked(H1, 2);
-        await _site.ApplyAsync(H1, _site.TextOf(3));
-        await _site.RollBackAsync(H2);
+        using var walk = await StartAsync(use);
+        var last = steps.Split(", ")[^1];
+        await walk.RunAsync(steps[..^(last.Length + 2)]);
+        var before = walk.InEffect;
 
-        await _site.ApplyAsync(H1, startsFromExport ? H1.Coordinator.Export() : _site.TextOf(4));
+        var result = await walk.RunAsync(last);
 
-        Assert.Equal(("[1:9 2]", 2), (Admitted, _site.Blocked));
-    }
-
-    [Fact]
-    public async Task Rollback_that_would_leave_no_user_is_refused_but_may_keep_the_files()
-    {
-        await StartAsync(AccessUse.Passwords);
-        _site.WriteAccess(H1, [new(3)]);
-        await _site.ApplyAsync(H1, _site.TextOf(3));
-
-        Assert.Matches("--to 1 --files.*--to 1 --keep-files", (await _site.RollBackAsync(H1)).Text);
-        Assert.Equal(("[3]", 3), (Admitted, H2.Weight));
-
-        await H1.Coordinator.RollBackAsync(1, _site.Cluster.Options, RollbackFiles.Keep);
-        Assert.Equal(("[3]", 2), (Admitted, H2.Weight));
+        Assert.Equal((false, before), (result.Ok, walk.InEffect));
+        Assert.All([$"({entries})", "config fetch", "haactors edit FILE", "config publish"], text => Assert.Contains(text, result.Text));
+        Assert.True((await walk.RunAsync($"{last[..2]} publish")).Ok);
+        Assert.NotEqual(before, walk.InEffect);
     }
 
     [Theory]
-    [InlineData(AccessUse.AddressRule)]
-    [InlineData(AccessUse.KeyAcl)]
-    public async Task Revoked_entry_of_a_rule_stays_out_and_a_second_line_for_it_needs_consent(AccessUse use)
+    [InlineData(AccessUse.Passwords, "h2 reload 1, h1 reload 1", "1")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1, h2 reload 1 3", "1 3")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1, h2 reload", "1")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1, h2 fetch, h2 reload 1 2", "1 2")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1 2 3, h1 write 1 4, h2 reload 1 4", "1 4")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1:3 2:3, h2 reload 1:4 2:4, h1 reload 1:5, h2 reload 1:6", "1:6")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1 2 3:1, h2 reload 1 2 3:2, h1 reload 1 3:1 4:1, h2 reload 1 3:2 4:2", "1 3:2 4:2")]
+    [InlineData(
+        AccessUse.Passwords,
+        "h1 reload 1:1 2:1, h2 reload 1:2 2:2, h1 reload 1:1 2:3, h2 reload 1:2 2:4, h1 reload 1:1 2:3 3:1",
+        "1:1 2:3 3:1")]
+    [InlineData(AccessUse.Banned, "h1 reload 2 3, h2 reload 3 4, h1 reload 4 5, h2 reload 4 5 6", "4 5 6")]
+    public async Task File_that_undoes_nothing_replaces_the_whole_version(AccessUse use, string steps, string expected)
     {
-        await StartAsync(use);
-        await ReloadAsync(H1, 1);
+        using var walk = await StartAsync(use);
 
-        Assert.Contains("config publish FILE", (await ReloadAsync(H2, 1, 2, 3)).Warning);
-        Assert.False((await ReloadAsync(H2, 1, 2, 2, 3)).Ok);
+        var result = await walk.RunAsync(steps);
 
-        Assert.Equal("[1 3]", Admitted);
+        Assert.True(result.Ok, result.Text);
+        Assert.Equal(expected, walk.InEffect);
     }
 
     [Theory]
-    [InlineData(AccessUse.Allowed)]
-    [InlineData(AccessUse.KeyAcl)]
-    public async Task List_that_is_overwritten_through_each_node_in_turn_keeps_only_the_last_entry(AccessUse use)
+    [InlineData("h2 reload 3", "1 2")]
+    [InlineData("h2 reload 1 3", "1 3")]
+    [InlineData("h1 reload 1, h2 reload 1 2 3", "1")]
+    [InlineData("h1 reload 1 2 3, h2 reload 1 2 4", "1 2 3")]
+    [InlineData("h2 start 1", "1 2")]
+    public async Task File_without_a_base_needs_a_command_and_must_be_a_recent_copy(string steps, string expected)
     {
-        await StartAsync(use);
-        await ReloadAsync(H1, 3);
+        using var walk = new FileWalk(AccessUse.Passwords);
+        await walk.StartAsync(holders: 1);
 
-        Assert.True((await ReloadAsync(H2, 4)).Ok);
+        await walk.RunAsync(steps);
 
-        Assert.Equal("[4]", Admitted);
+        Assert.Equal(expected, walk.InEffect);
     }
 
     [Theory]
-    [InlineData("1 3", "1 4", "[1 4]")]
-    [InlineData("1 3,1 5", "1 4", "[1 4]")]
-    [InlineData("1 3,1 3 5", "1 4", "[1 4 5]")]
-    [InlineData("1 3,1 3 5", "1 4 6", "[1 4 5 6]")]
-    [InlineData("1 2 3,1 3", "1 4", "[1 4]")]
-    [InlineData("1 3", "1 4 5", "[1 4 5]")]
-    [InlineData("1 3", "2 4", "[3 4]")]
-    [InlineData("2,3", "2 4", "[3 4]")]
-    [InlineData("1 3", "1", "[1 3]")]
-    public async Task Key_that_both_nodes_replace_keeps_only_its_later_successor(string firstEdits, string secondEdit, string admitted)
+    [InlineData(AccessUse.Banned, "h1 apply 3, h2 apply", "1 2")]
+    [InlineData(AccessUse.Banned, "h1 reload 3, h2 apply", "3")]
+    [InlineData(AccessUse.Passwords, "h1 apply 1 2 3, h2 apply", "1 2")]
+    [InlineData(AccessUse.Passwords, "h1 apply 1 2 3, h2 export", "1 2 3")]
+    [InlineData(AccessUse.Passwords, "h2 edit 1, h1 force", "1")]
+    [InlineData(AccessUse.Passwords, "h1 apply 1:7 3, h1 restore, h1 apply", "1:7 3")]
+    [InlineData(AccessUse.Allowed, "h1 apply 1 5, h1 restore, h1 apply 1 3", "1 3")]
+    public async Task Deployment_overrides_only_earlier_deployments_and_their_rollbacks(AccessUse use, string steps, string expected)
     {
-        await StartAsync(AccessUse.KeyAcl);
-        foreach (var edit in firstEdits.Split(','))
-            await ReloadAsync(H1, Parse(edit));
+        using var walk = await StartAsync(use);
 
-        Assert.True((await ReloadAsync(H2, Parse(secondEdit))).Ok);
+        var result = await walk.RunAsync(steps);
 
-        Assert.Equal(admitted, Admitted);
-
-        static int[] Parse(string keys) => [.. keys.Split(' ').Select(int.Parse)];
-    }
-
-    [Fact]
-    public async Task Overwritten_list_does_not_displace_one_that_has_grown_on_the_other_node()
-    {
-        await StartAsync(AccessUse.Allowed);
-        await ReloadAsync(H1, 3, 4, 5);
-
-        await ReloadAsync(H2, 6);
-
-        Assert.Equal("[3 4 5 6]", Admitted);
-    }
-
-    [Fact]
-    public async Task Generated_list_keeps_an_entry_until_a_node_that_had_it_drops_it()
-    {
-        await StartAsync(AccessUse.Allowed);
-        await ReloadAsync(H1, 1, 3);
-
-        await ReloadAsync(H2, 1, 4);
-        Assert.Equal("[1 3 4]", Admitted);
-
-        await ReloadAsync(H1, 1, 5);
-        Assert.Equal("[1 4 5]", Admitted);
-    }
-
-    [Fact]
-    public async Task Generated_entry_returns_only_through_a_node_whose_list_is_later_than_its_removal()
-    {
-        await StartAsync(AccessUse.Allowed);
-        await ReloadAsync(H1, 1, 3);
-        await ReloadAsync(H2, 1, 4);
-        await ReloadAsync(H1, 1);
-
-        Assert.False((await ReloadAsync(H2, 1, 3)).Ok);
-        Assert.True((await ReloadAsync(H1, 1, 3)).Ok);
-        Assert.True((await _site.ReloadAsync(H2)).Ok);
-
-        Assert.Equal("[1 3]", Admitted);
-    }
-
-    [Fact]
-    public async Task Entry_that_came_and_went_through_the_other_node_returns_only_after_a_fetch()
-    {
-        await StartAsync(AccessUse.Allowed);
-        await ReloadAsync(H1, 1, 2, 3);
-        await ReloadAsync(H1, 1, 2);
-        Assert.False((await ReloadAsync(H2, 1, 2, 3)).Ok);
-
-        await _site.FetchAsync(H2);
-        await ReloadAsync(H2, 1, 2, 3);
-
-        Assert.Equal("[1 2 3]", Admitted);
+        Assert.True(result.Ok, result.Text);
+        Assert.Equal(expected, walk.InEffect);
     }
 
     [Theory]
-    [InlineData(AccessUse.Allowed)]
-    [InlineData(AccessUse.Passwords)]
-    public async Task Deployment_restores_a_revoked_entry_with_consent_although_the_other_node_still_has_it(AccessUse use)
+    [InlineData("h1 write 1, h2 start 1", "1", false)]
+    [InlineData("h1 reload 1, h2 start", "1", false)]
+    [InlineData("h1 reload 1, h2 start 1 2 3", "1", true)]
+    [InlineData("h1 stop, h2 start 1, h1 start", "1", false)]
+    [InlineData("h1 stop, h2 start 1, h2 write 1 3, h1 start", "1 2", true)]
+    public async Task Start_publishes_the_changes_that_it_finds_once_it_has_a_majority(string steps, string expected, bool warns)
     {
-        await StartAsync(use);
-        await ReloadAsync(H1, 1);
-        _site.WriteAccess(H1, [new(1), new(2)]);
+        using var walk = await StartAsync(AccessUse.Passwords);
+        var h2 = walk.Site.Cluster.Nodes[1];
 
-        Assert.Contains("--allow-removal", (await _site.ApplyAsync(H1, _site.TextOf(3))).Text);
-        Assert.Equal("[1]", Admitted);
+        await walk.RunAsync(steps);
+        await walk.Site.SynchronizeAsync(h2);
 
-        Assert.True((await _site.ApplyAsync(H1, _site.TextOf(3), _site.Cluster.Options with { AllowsRemoval = true })).Ok);
-        Assert.Equal("[1 2]", Admitted);
+        Assert.Equal((expected, warns), (walk.InEffect, !h2.Problems.Current.IsEmpty));
     }
 
     [Fact]
-    public async Task File_that_is_named_again_needs_consent_to_restore_a_user()
+    public async Task Start_leaves_out_a_file_that_a_tool_deploys()
     {
-        await StartAsync(AccessUse.Passwords);
-        await ReloadAsync(H1, 1);
-        Assert.True((await _site.ApplyAsync(H1, Shared(3))).Ok);
+        using var walk = await StartAsync(AccessUse.Passwords);
+        walk.Site.Cluster.Nodes[0].WriteOwnFile($"# Deployed file: {walk.Site.AccessFile}");
 
-        Assert.Contains("restores 2", (await _site.ApplyAsync(H2, _site.TextOf(4))).Text);
-        Assert.True((await _site.ApplyAsync(H1, _site.TextOf(4))).Ok);
+        await walk.RunAsync("h1 start 1");
+
+        Assert.Equal("1 2", walk.InEffect);
     }
 
     [Theory]
-    [InlineData("utf-8")]
-    [InlineData("utf-16")]
-    public async Task Merge_reads_a_file_that_was_saved_on_windows(string encoding)
+    [InlineData(AccessUse.Passwords, "h1 apply, h2 reload 1", "2, removed by alice on h2 in revision 3")]
+    [InlineData(AccessUse.Passwords, "h1 apply 1 2:7", "2, whose password was changed by alice on h1")]
+    [InlineData(AccessUse.AddressRule, "h2 edit 1", "10.1.0.2/32, removed by alice on h2")]
+    [InlineData(AccessUse.KeyAcl, "h1 reload 1", "1 entry, removed by")]
+    [InlineData(AccessUse.Banned, "h1 reload 1 2 3", "10.1.0.3/32, blocked by")]
+    public async Task Rollback_that_admits_a_client_again_names_the_cause_and_needs_files(AccessUse use, string steps, string cause)
     {
-        await StartAsync(AccessUse.KeyAcl);
-        await ReloadAsync(H1, 2, 4);
-        _site.ReadAccess(H2);
-        File.WriteAllText(_site.AccessFile, "secret.1\r\nsecret.2\r\nsecret.3", System.Text.Encoding.GetEncoding(encoding));
+        using var walk = await StartAsync(use);
+        await walk.RunAsync(steps);
+        var before = walk.InEffect;
 
-        await _site.ReloadAsync(H2);
+        var result = await walk.RunAsync("h1 rollback");
 
-        Assert.Equal("[2 3 4]", Admitted);
+        Assert.Equal((false, before), (result.Ok, walk.InEffect));
+        Assert.All([cause, "--files"], text => Assert.Contains(text, result.Text));
+        Assert.True((await walk.RunAsync("h1 restore")).Ok);
+        Assert.Equal("1 2", walk.InEffect);
     }
 
-    private async Task StartAsync(AccessUse use)
+    [Theory]
+    [InlineData(AccessUse.Passwords, "h1 reload 1 2 3, h1 rollback", "1 2")]
+    [InlineData(AccessUse.Passwords, "h1 apply, h1 reload 1, h1 rollback 1", "1")]
+    [InlineData(AccessUse.Banned, "h1 reload 1, h1 rollback", "1 2")]
+    public async Task Rollback_that_admits_nobody_again_needs_no_flag(AccessUse use, string steps, string expected)
     {
-        _site = new FileSite(size: 2, use);
-        foreach (var node in _site.Running)
-        {
-            _site.WriteBlocked(node, 1);
-            _site.WriteAccess(node, [new(1), new(2)]);
-        }
+        using var walk = await StartAsync(use);
 
-        Assert.True((await _site.ApplyAsync(H1, _site.TextOf(2))).Ok);
+        Assert.True((await walk.RunAsync(steps)).Ok);
+
+        Assert.Equal(expected, walk.InEffect);
     }
 
-    private Task<CommandResult> ReloadAsync(Node node, params int[] clients)
+    [Fact]
+    public async Task Rollback_to_the_own_files_names_a_node_whose_file_is_outdated()
     {
-        _site.WriteAccess(node, clients.Select(id => new Client(id)));
-        return _site.ReloadAsync(node);
+        using var walk = await StartAsync(AccessUse.Passwords);
+
+        Assert.Contains("h2 has another version", (await walk.RunAsync("h1 reload 1, h1 rollback 0")).Text);
+    }
+
+    [Fact]
+    public async Task File_that_is_named_again_does_not_restore_a_user()
+    {
+        using var walk = await StartAsync(AccessUse.Passwords);
+        await walk.RunAsync("h2 edit 1");
+        await walk.Site.ApplyAsync(walk.Site.Running[1], RolloutCluster.Shared(9));
+
+        Assert.Contains("restores 2", (await walk.RunAsync("h1 apply")).Text);
+    }
+
+    private static async Task<FileWalk> StartAsync(AccessUse use)
+    {
+        var walk = new FileWalk(use);
+        await walk.StartAsync();
+        return walk;
     }
 }

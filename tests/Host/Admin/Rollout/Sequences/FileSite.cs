@@ -10,13 +10,14 @@ using static HaActors.Host.Tests.Admin.Rollout.RolloutCluster;
 
 namespace HaActors.Host.Tests.Admin.Rollout.Sequences;
 
-/// <summary>How the configuration uses the file that admits clients.</summary>
+/// <summary>How the configuration uses the file that admits or blocks clients.</summary>
 public enum AccessUse
 {
     Passwords,
     Allowed,
     AddressRule,
     KeyAcl,
+    Banned,
 }
 
 /// <summary>A user with a password, an address or a key.</summary>
@@ -54,8 +55,6 @@ internal sealed class FileSite : IDisposable
     public ImmutableHashSet<Client> Admitted =>
         [.. Agree(services => string.Join(' ', ListAdmitted(services))).Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Parse)];
 
-    public int Blocked => Parse(Agree(services => $"{services.Clients.Banned.Single()}")).Id;
-
     public string Certificate => Agree(services => services.Frontends[0].Tls?.Certificates[0].Origin!.Pem!.Chain.TrimEnd() ?? "");
 
     public string Folder => $"{Cluster.Files.Folder}/etc";
@@ -64,6 +63,7 @@ internal sealed class FileSite : IDisposable
     {
         AccessUse.Passwords => $"ha.frontends.www.rules = [\"basic-auth {AccessFile}\"]",
         AccessUse.Allowed => $"ha.clients.allowed = [\"{AccessFile}\"]",
+        AccessUse.Banned => $"ha.frontends.www.rules = [\"deny if {{ src -f {AccessFile} }}\"]",
         AccessUse.AddressRule => $"ha.frontends.www.rules = [\"deny unless {{ src -f {AccessFile} }}\"]",
         _ => $"ha.frontends.www {{ acls.known = \"hdr(x-key) -f {AccessFile}\", rules = [\"deny if !known\"] }}",
     };
@@ -84,8 +84,7 @@ internal sealed class FileSite : IDisposable
 
     public void WriteAccess(Node node, IEnumerable<Client> clients) => Write(node, "access", Format(clients));
 
-    /// <summary>Returns false if the node's list has this content already.</summary>
-    public bool WriteBlocked(Node node, int id) => Write(node, "blocked", $"10.0.0.{id}\n");
+    public void WriteBlocked(Node node, int id) => Write(node, "blocked", $"10.0.0.{id}\n");
 
     public string WriteCertificate(int days, params Node[] nodes)
     {
@@ -101,7 +100,7 @@ internal sealed class FileSite : IDisposable
         return chain;
     }
 
-    public Task<CommandResult> ReloadAsync(Node node) => RunAsync(node, node.ReloadAsync);
+    public Task<CommandResult> ReloadAsync(Node node) => RunAsync(node, () => node.ReloadAsync());
 
     public Task<CommandResult> ApplyAsync(Node node, string text, RolloutOptions? options = null) =>
         RunAsync(node, () => node.Coordinator.ApplyAsync(() => ConfigLoader.FromText("text", text), options ?? Cluster.Options));
@@ -133,9 +132,7 @@ internal sealed class FileSite : IDisposable
     public async Task SynchronizeAsync(Node node)
     {
         Enter(node);
-        await node.Agent.SynchronizeAsync();
-        node.Coordinator.Files.PublishRenewals();
-        await node.Coordinator.Files.Renewal;
+        await node.PollAsync();
     }
 
     public void Dispose()
@@ -161,6 +158,7 @@ internal sealed class FileSite : IDisposable
     {
         [{ Action: HttpAction.BasicAuth auth }] => auth.Users.Hashes.Select(user => $"{user.Key}:{user.Value}"),
         [{ When: HttpCondition.Not { Part: HttpCondition.Source source } }] => source.Networks.Select(network => $"{network}"),
+        [{ When: HttpCondition.Source source }] => source.Networks.Select(network => $"{network}"),
         [{ When: HttpCondition.Not { Part: HttpCondition.Text header } }] => header.Values,
         _ => services.Clients.Allowed.Select(network => $"{network}"),
     };
@@ -174,13 +172,8 @@ internal sealed class FileSite : IDisposable
         _ => $"10.1.0.{client.Id}\n",
     }));
 
-    private bool Write(Node node, string name, string text)
-    {
-        var path = $"{Folder}-{node.Name}/{name}";
-        var differs = !File.Exists(path) || File.ReadAllText(path) != text;
-        Write(path, System.Text.Encoding.UTF8.GetBytes(text));
-        return differs;
-    }
+    private void Write(Node node, string name, string text) =>
+        Write($"{Folder}-{node.Name}/{name}", System.Text.Encoding.UTF8.GetBytes(text));
 
     private void Enter(Node node)
     {

@@ -1,0 +1,67 @@
+using HaActors.Config;
+
+namespace HaActors.Host.Revisions;
+
+/// <summary>
+/// Reads the input of <see cref="EntryComparison"/>, and remembers its results while that input stays the same. Every synchronization and
+/// each step of a reload examines a changed file again. Not thread-safe.
+/// </summary>
+internal sealed class ConflictFinder(RevisionStore store)
+{
+    private Dictionary<Request, OriginalFile> _results = [];
+
+    /// <summary>Adds the findings to the files with entries that the command offers, and returns all others as they are.</summary>
+    /// <param name="bundle">The id of the bundle with the cluster's versions.</param>
+    /// <param name="deployment">Null for a reload.</param>
+    public List<OriginalFile> Examine(List<OriginalFile> files, string bundle, Deployment? deployment)
+    {
+        var known = _results;
+        _results = [];
+        return files.ConvertAll(file => IsOffered(file, deployment) ? TryExamine(file) : file);
+
+        OriginalFile TryExamine(OriginalFile file)
+        {
+            try
+            {
+                var request = new Request(file, bundle, store.Versions.Logs, deployment);
+                return _results[request] = known.GetValueOrDefault(request) ?? Examine(request);
+            }
+            catch (Exception e) when (RevisionException.IsExpected(e))
+            {
+                return file.State == OriginalState.Diverged ? file with { Undone = e.Message } : file;
+            }
+        }
+    }
+
+    private static bool IsOffered(OriginalFile file, Deployment? deployment) =>
+        file.Kind.HasEntries() && deployment?.Publishes(file.Path) != true
+        && (file.IsChanged || (file.State == OriginalState.Stale && deployment is not null));
+
+    private OriginalFile Examine(Request request)
+    {
+        var (file, bundle, logs, deployment) = request;
+        var content = file.Read();
+        var isEmpty = ConfigReadContext.CountEntries(content) == 0;
+        if (file.State == OriginalState.Changed && !isEmpty)
+            return file;
+
+        var current = store.ReadBundle(bundle)!.ListFiles()[file.Path];
+        file = file with { IsEmptied = isEmpty && EmptiedFiles.IsGuarded(file.Kind, ConfigReadContext.CountEntries(current)) };
+        if (file.State == OriginalState.Changed)
+            return file;
+
+        var local = new EntryFile(file.Kind, content);
+        var cluster = new EntryFile(file.Kind, current);
+        var earlier = store.Versions.FindEarlier(file) is { } before ? new EntryFile(file.Kind, before) : null;
+        var comparison = new EntryComparison(file, local, cluster, earlier, logs.Of(file.Path));
+        var undone = deployment is null ? comparison.ListUndone() : comparison.ListUndone(deployment);
+        return file with
+        {
+            IsResent = !file.IsChanged && comparison.IsSentBy(deployment!),
+            Undone = new EntryReport(local, cluster).DescribeUndone(undone),
+            Resalted = [.. comparison.ListResalted()],
+        };
+    }
+
+    private sealed record Request(OriginalFile File, string Bundle, FileLogs Logs, Deployment? Deployment);
+}

@@ -1,0 +1,38 @@
+using HaActors.Actors.Common;
+using HaActors.Config;
+
+namespace HaActors.Host.Revisions;
+
+/// <summary>Finds the lists and maps that lose all of their many entries at once, as they do after a failed download.</summary>
+internal static class EmptiedFiles
+{
+    /// <summary>The advice for a file that waits on this node.</summary>
+    public const string ReloadAdvice = "Correct the file, or run haactors reload --allow-removal.";
+
+    // Fewer entries are plausibly removed by hand.
+    private const int MinEntries = 10;
+
+    /// <summary>Whether emptying a file with this many entries needs consent.</summary>
+    public static bool IsGuarded(FileKind kind, int entries) => kind.HasEntries() && kind != FileKind.Authorities && entries >= MinEntries;
+
+    /// <summary>Returns the original paths.</summary>
+    /// <param name="includesCopies">False for only the files that this node reads from their own paths.</param>
+    public static List<string> Find(ConfigResult before, ConfigResult after, bool includesCopies)
+    {
+        var counts = before.EntryCounts.ToLookup(file => NameOf(before, file.Key), file => file.Value);
+        var candidates = (from file in after.EntryCounts
+                          where file.Value == 0
+                          from count in counts[NameOf(after, file.Key)]
+                          where count >= MinEntries
+                          select (Path: after.OriginalOf(file.Key), Count: count)).ToList();
+        var kinds = candidates.Count > 0 ? FileKinds.Of(after) : [];
+        return [.. candidates.Where(file => IsGuarded(kinds.GetValueOrDefault(file.Path), file.Count)).Select(file => file.Path)];
+
+        string NameOf(ConfigResult read, string file) => includesCopies ? read.OriginalOf(file) : file;
+    }
+
+    /// <summary>Null if there are no files.</summary>
+    public static string? Describe(IEnumerable<string> files) => NameList.Format(files) is { Length: > 0 } names
+        ? $"The change empties {names}, which had {MinEntries} or more entries."
+        : null;
+}

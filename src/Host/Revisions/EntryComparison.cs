@@ -1,0 +1,86 @@
+namespace HaActors.Host.Revisions;
+
+/// <summary>Decides which of the cluster's changes a file would undo, if it is not based on the current version. Pure.</summary>
+/// <param name="earlier">The node's file before its change. Null if the file is new, or that content is unknown.</param>
+internal sealed class EntryComparison(OriginalFile file, EntryFile local, EntryFile cluster, EntryFile? earlier, FileLog log)
+{
+    private readonly List<string> _differences = [.. local.ListDifferences(cluster)];
+    private readonly bool _sharesKey = local.Keys.Any(cluster.Has);
+
+    /// <summary>Returns the keys that prevent a reload.</summary>
+    public IEnumerable<string> ListUndone() => _differences.Where(IsUndone);
+
+    /// <summary>
+    /// Returns the keys that prevent a deployment. It may repeat one that was rolled back. With an unchanged file it may also revert an
+    /// earlier one, except where that has revoked access.
+    /// </summary>
+    public IEnumerable<string> ListUndone(Deployment deployment) =>
+        from key in ListUndone()
+        let cause = FindLastChange(key)
+        let mayRevert = !file.IsChanged && !(local.Has(key) && file.Kind.GrantsAccess())
+        where !(Overrides(deployment, cause) && (cause.IsRolledBack || mayRevert))
+        select key;
+
+    /// <summary>Whether a deployment sends the unchanged file, because an earlier one or its rollback has outdated it.</summary>
+    public bool IsSentBy(Deployment deployment)
+    {
+        var causes = _differences.ConvertAll(FindLastChange);
+        return causes.Where(cause => cause.IsRolledBack).Concat(causes.OrderBy(cause => cause.Revision).TakeLast(1))
+            .Any(cause => Overrides(deployment, cause));
+    }
+
+    /// <summary>
+    /// Returns the users whose hash only gets another salt, as when a tool hashes each password once for each node. The replaced hash is
+    /// not revoked, so the other node's file may bring it back.
+    /// </summary>
+    public IEnumerable<string> ListResalted()
+    {
+        if (file.Kind != FileKind.Passwords)
+            return [];
+        var users = _differences.FindAll(user => local.Has(user) && cluster.Has(user));
+        // Copies of one file share the hashes of the users that nobody has changed.
+        var isHashedSeparately = users.Count > 1 && !local.Keys.Any(user => local.HasSame(user, cluster));
+        return users.Where(user => !cluster.HasSame(user, earlier) && IsResalted(user));
+
+        bool IsResalted(string user)
+        {
+            if (earlier is null)
+                return isHashedSeparately;
+            if (local.HasSame(user, earlier))
+                return !IsUndone(user);
+            return HasChanged(cluster.EntryOf(user)) && (isHashedSeparately || !earlier.Has(user));
+        }
+    }
+
+    private bool IsUndone(string key)
+    {
+        if (earlier is null && file.Seen.Length > 0)
+            return true;
+        var isOnBothSides = local.Has(key) && cluster.Has(key);
+        if (isOnBothSides && file.Kind == FileKind.Passwords)
+            return RestoresPassword(key);
+        if (HasChanged(isOnBothSides ? cluster.EntryOf(key) : key))
+            return true;
+        // A new file that has nothing in common with the cluster's, as from htpasswd -c, is not meant to drop the other entries.
+        if (earlier is null)
+            return !log.IsComplete || !(local.Has(key) || _sharesKey);
+        return isOnBothSides ? !cluster.HasSame(key, earlier) : cluster.Has(key) != earlier.Has(key);
+    }
+
+    // A hash that the cluster has never revoked undoes nothing, unless this node had it before the password was changed.
+    private bool RestoresPassword(string user)
+    {
+        var wasRevoked = log.Find(local.EntryOf(user)) is not null;
+        var isLater = HasChanged(cluster.EntryOf(user));
+        return local.HasSame(user, earlier)
+            ? wasRevoked || isLater || !log.Covers(file.SeenAt)
+            : wasRevoked && (isLater || HasChanged(local.EntryOf(user)));
+    }
+
+    private bool HasChanged(string entry) => log.Find(entry)?.Revision > file.SeenAt;
+
+    private ChangeCause FindLastChange(string key) =>
+        new[] { key, local.EntryOf(key), cluster.EntryOf(key) }.Select(log.Find).MaxBy(cause => cause?.Revision) ?? log.Initial;
+
+    private bool Overrides(Deployment deployment, ChangeCause cause) => deployment.Overrides(cause, file, log);
+}
