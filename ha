@@ -169,8 +169,7 @@ build_programs() {
     need_sdk
     choose_packages
     # The node names its commit.
-    local resources=(hocon/reference.conf docs/{cluster,migrate,operations,reference,servers,start,web} packaging/site/search/synonyms.txt)
-    publish src/Host haactors "$(git rev-parse HEAD 2>/dev/null || true) $(fingerprint src embedded "${resources[@]}")"
+    publish src/Host haactors "$(git rev-parse HEAD 2>/dev/null || true) $(fingerprint src embedded hocon/reference.conf)"
     publish src/Pbm pbm "$(fingerprint src/Pbm src/PbmProtocol)"
 }
 

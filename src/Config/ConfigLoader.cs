@@ -20,6 +20,7 @@ internal sealed class ConfigLoader(ConfigDraft? draft = null)
 
     private readonly ImmutableArray<ConfigError>.Builder _errors = ImmutableArray.CreateBuilder<ConfigError>();
     private readonly List<string> _includeStack = [];
+    private readonly List<ConfigError> _undecided = [];
     private int _bytesRead;
 
     public static ConfigText Load(string file) => Load(file, draft: null);
@@ -28,9 +29,11 @@ internal sealed class ConfigLoader(ConfigDraft? draft = null)
     {
         var loader = new ConfigLoader(draft);
         var text = loader.LoadFile(file, file);
-        return text is not null && loader._errors.Count == 0
-            ? PastedIncludes.JoinIfNeeded(text)
-            : new ConfigText("", [file], loader._errors.ToImmutable());
+        if (text is null || loader._errors.Count > 0)
+            return new ConfigText("", [file], loader._errors.ToImmutable());
+        text = PastedIncludes.JoinIfNeeded(text);
+        text.Undecided = [.. loader._undecided];
+        return text;
     }
 
     /// <summary>Loads a text that is not from a file, and therefore cannot include one.</summary>
@@ -95,7 +98,10 @@ internal sealed class ConfigLoader(ConfigDraft? draft = null)
         {
             var bytes = replacement?.Content ?? InputFile.ReadBytes(full, MaxLength - _bytesRead, allowsPipe: isMain);
             _bytesRead += bytes.Length;
-            return FileText.DecodeUnicode(bytes);
+            if (EncodingMigration.FindUnmarkedUtf16(bytes) is null)
+                return FileText.Decode(bytes);
+            _undecided.Add(new ConfigError(file, null, $"line 1 {FileText.InvalidEncoding}", $"{file}:1"));
+            return EncodingMigration.Decode(bytes);
         }
         catch (InputFileException error)
         {

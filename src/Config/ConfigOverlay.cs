@@ -17,6 +17,9 @@ internal sealed record ConfigDocument(ConfigObject Root, string Folder)
     /// <summary>The full paths of the file and its includes.</summary>
     public IReadOnlyList<string> Files { get; init; } = [];
 
+    /// <inheritdoc cref="ConfigText.Undecided"/>
+    public IReadOnlyList<ConfigError> Undecided { get; init; } = [];
+
     /// <summary>The record whose values were added to <see cref="Root"/>, or null.</summary>
     public Enrollment? Enrollment { get; init; }
 

@@ -191,6 +191,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         {
             Files = [.. text.Paths.Where(path => path.Length > 0)],
             StoredName = StoredName,
+            Undecided = text.Undecided,
             IsFromJoin = text.Files.Any(each => each.Text.Contains(ConfigDocument.JoinMark, StringComparison.Ordinal)),
         };
         if (file.Length > 0 && FindEnrollment?.Invoke(own) is { } enrollment)
@@ -341,7 +342,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             SkippedFiles = [.. reading.SkippedFiles],
             Warnings = [.. reading.Warnings],
             VariableWarnings = variableWarnings,
-            Undecided = reading.Undecided,
+            Undecided = [.. own.Undecided, .. reading.Undecided],
         };
         return KeepsUndecided ? result : result.RefuseUndecided();
     }

@@ -3,7 +3,7 @@ using HaActors.Net.Files;
 
 namespace HaActors.Import;
 
-/// <summary>Reads the files of other programs, which treat them as raw bytes and require no particular encoding.</summary>
+/// <summary>Reads the files of other programs. Only their comments may have bytes that are not valid UTF-8.</summary>
 internal static class ImportFile
 {
     private const int MaxFileSize = 4 * 1024 * 1024;
@@ -31,6 +31,12 @@ internal static class ImportFile
             return Directory.GetFiles(path, pattern).Where(file => Path.GetFileName(file)[0] != '.').Order(StringComparer.Ordinal);
         return File.Exists(path) ? [path] : throw new IOException($"{path}: no such file");
     }
+
+    /// <exception cref="IOException">A word has invalid bytes.</exception>
+    public static ImmutableArray<string> CheckEncoding(string file, int line, ImmutableArray<string> words) =>
+        words.Any(word => word.Contains(FileText.Unreadable)) ? throw CreateEncodingError(file, line) : words;
+
+    public static IOException CreateEncodingError(string file, int line) => new($"{file}:{line}: the line {FileText.InvalidEncoding}");
 
     /// <summary>Limits the recursion of a parser.</summary>
     /// <exception cref="IOException">The input is nested too deeply.</exception>

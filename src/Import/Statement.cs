@@ -13,7 +13,7 @@ internal sealed record Statement(string File, int Line, ImmutableArray<string> W
 {
     private readonly bool[] _consumed = new bool[Words.Length];
 
-    public ImmutableArray<string> Words { get; } = Words;
+    public ImmutableArray<string> Words { get; } = ImportFile.CheckEncoding(File, Line, Words);
 
     /// <summary>The words as they are in the file. They differ from <see cref="Words"/> after <see cref="Rewrite"/>.</summary>
     public ImmutableArray<string> SourceWords { get; private init; } = Words;

@@ -6,11 +6,10 @@ namespace HaActors.Import.Tests;
 public sealed class HaproxyParserTests
 {
     [Theory]
-    [InlineData(1200, false)]
     [InlineData(1200, true)]
     [InlineData(65001, true)]
     [InlineData(28591, false)]
-    public void File_is_read_in_whatever_encoding_it_was_saved(int codePage, bool hasBom)
+    public void File_is_read_as_its_mark_says_and_a_comment_may_have_any_bytes(int codePage, bool hasBom)
     {
         using var files = new TempFiles();
         var encoding = Encoding.GetEncoding(codePage);
@@ -25,6 +24,24 @@ public sealed class HaproxyParserTests
 
         Assert.True(ImportCommand.Run(new(null, [file], null), output, TextWriter.Null));
         Assert.Contains("bind = [\"*:80\"]", output.ToString());
+    }
+
+    [Theory]
+    [InlineData("haproxy", "listen a\n description f\u00fcr\n")]
+    [InlineData("keepalived", "global_defs {\n router_id f\u00fcr\n}\n")]
+    [InlineData("hfm", "a {\n test = \"f\u00fcr\"\n}\n")]
+    public void Invalid_bytes_in_a_value_are_an_error_that_names_the_line(string program, string text)
+    {
+        using var files = new TempFiles();
+        var file = files.Write("input", "");
+        File.WriteAllText(file, text, Encoding.Latin1);
+        using var errors = new StringWriter();
+        ImportOptions options = new(Select("keepalived"), program == "haproxy" ? [file] : [], Select("hfm"));
+
+        Assert.False(ImportCommand.Run(options, TextWriter.Null, errors));
+        Assert.Contains($"{file}:2: the line contains invalid UTF-8: save the file as UTF-8", errors.ToString());
+
+        string? Select(string name) => name == program ? file : null;
     }
 
     [Fact]

@@ -32,7 +32,7 @@ internal sealed class UserMapReader(MailboxRules rules, HostNames hosts)
             return;
         }
 
-        reading.RecordFile(file.Path, file.Text);
+        reading.RecordList(file.Path, file.Text, FileEncodings.CommentAfterWords());
         var errors = 0;
         foreach (var line in reading.ReadFile(file, name => InputFile.ReadLines(name)) ?? [])
         {

@@ -1,5 +1,4 @@
 using HaActors.Config.Credentials;
-using HaActors.Net.Files;
 
 namespace HaActors.Config.Nodes;
 
@@ -28,7 +27,7 @@ internal static class ClusterKeyReader
         var file = written is { Text.Length: > 0 } ? written.Text : Path.Combine(reading.Folder, DefaultFileName);
         if (written is null || (written.Text.Length == 0 && (hasTls || reading.Folder.Length == 0 || !File.Exists(file))))
             return null;
-        if (reading.ReadFile(written with { Text = file }, name => InputFile.ReadText(name, MaxFileSize)) is not { } text)
+        if (FileEncodings.ReadText(reading, written with { Text = file }, MaxFileSize) is not { } text)
             return null;
         var key = ClusterKey.Parse(file, text);
         if (key is null)

@@ -6,6 +6,8 @@ namespace HaActors.Config.Reference;
 /// <summary>The advice in the errors about an unknown key and about a value of the wrong shape.</summary>
 internal static class KeyAdvice
 {
+    public const string TaskPage = "To find a task in the manual, see docs/start/tasks.md";
+
     // A longer list is not read.
     private const int MaxListedKeys = 20;
 
@@ -52,19 +54,8 @@ internal static class KeyAdvice
         if (nearest is not null && MayBeTypo(key, nearest) && !hasBetterMatch)
             return $"did you mean {nearest}?";
 
-        var block = KeySearch.FindBlock(validKeys);
-        var keys = ListKeys(block, matches, nearest, validKeys);
-        return ManualSearch.Describe(key, FindArea(block)) is { } task ? $"{keys}. {task}" : keys;
+        return $"{ListKeys(KeySearch.FindBlock(validKeys), matches, nearest, validKeys)}. {TaskPage}";
     }
-
-    private static string? FindArea(string block) => block.Split('.') switch
-    {
-        [_, "site-defaults", ..] => "docs/web/",
-        [_, "service-defaults" or "server-defaults" or "check-defaults", ..] => "docs/servers/",
-        [_, "vip-defaults" or "cluster" or "placement", ..] => "docs/cluster/",
-        [_, "admin" or "alerts" or "log", ..] => "docs/operations/",
-        _ => null,
-    };
 
     private static string ListKeys(string block, List<KeyMatch> matches, string? nearest, List<string> validKeys)
     {

@@ -59,8 +59,17 @@ internal sealed partial class AclReader
             if (RuleTokenizer.Split(line.Text) is null)
                 throw new FormatException("a quote is not closed");
             foreach (Match map in MapFilePattern().Matches(line.Text))
-                reading.RecordFile(line.Path, map.Groups[1].Value);
-            return parse(file => reading.RecordFile(line.Path, file));
+                reading.RecordList(line.Path, map.Groups[1].Value);
+            return parse(Record);
+
+            // The body of a response is sent as it is, so it may have any encoding.
+            void Record(string file)
+            {
+                if (Regex.IsMatch(line.Text, $@"\sfile\s+[""']?{Regex.Escape(file)}"))
+                    reading.RecordFile(line.Path, file);
+                else
+                    reading.RecordList(line.Path, file);
+            }
         });
 
     /// <summary>In an offline check, replaces each unavailable file by an empty one, so that the rest of the line is validated.</summary>

@@ -248,7 +248,7 @@ internal static class ConditionTable
     {
         try
         {
-            return ParseWith(words, _ => [new FileLine("0.0.0.0", Number: 1, IsLegacy: false)]);
+            return ParseWith(words, _ => [new FileLine("0.0.0.0", Number: 1)]);
         }
         catch (FormatException)
         {

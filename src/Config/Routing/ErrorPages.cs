@@ -102,8 +102,12 @@ internal static class ErrorPages
 
         section.Reading.RecordFile(file.Path, file.Text);
         // A body is sent as it is, but a status line must be recognized in any encoding.
-        if (!bytes.AsSpan().StartsWith("HTTP/"u8) && FileText.Decode(bytes).TrimStart() is ['H', 'T', 'T', 'P', '/', ..] text)
+        if (!bytes.AsSpan().StartsWith("HTTP/"u8) && EncodingMigration.Decode(bytes).TrimStart() is ['H', 'T', 'T', 'P', '/', ..] text)
+        {
+            FileEncodings.Validate(section.Reading, file.Path, file.Text, FileEncodings.AnyLine());
             bytes = bytes.AsSpan().IndexOf("HTTP/"u8) is > 0 and var start ? bytes[start..] : Encoding.UTF8.GetBytes(text);
+        }
+
         if (ErrorResponses.TryFromFile(status: 500, bytes) is not null)
             return bytes;
         section.Reading.Fail(file, "starts with HTTP/, so it must be one complete response: a status line, headers, an empty line, "

@@ -58,7 +58,7 @@ internal static class NetworkListReader
 
     private static void ReadFile(ConfigReadContext reading, ConfigScalar file, ImmutableArray<IPNetwork>.Builder networks)
     {
-        reading.RecordFile(file.Path, file.Text);
+        reading.RecordList(file.Path, file.Text);
         var errors = 0;
         foreach (var line in reading.ReadFile(file, name => InputFile.ReadLines(name)) ?? [])
         {

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
 using HaActors.Config.Syntax;
-using HaActors.Net.Files;
 using HaActors.Net.Model;
 
 namespace HaActors.Config.Routing;
@@ -52,10 +51,9 @@ internal static class ServerErrorPageReader
     {
         if (ErrorPages.TryOmit(reading, file, PagesKey, "the server's own page"))
             return [];
-        if (reading.ReadFile(file, name => InputFile.ReadBytes(name, ErrorPages.MaxFileSize)) is not { } bytes)
+        if (FileEncodings.ReadText(reading, file, ErrorPages.MaxFileSize) is not { } text)
             return [];
         reading.RecordFile(file.Path, file.Text);
-        var text = FileText.Decode(bytes);
         if (text.Trim() is "" or ['H', 'T', 'T', 'P', '/', ..])
             reading.Fail(file, "must be an HTML page, without a status line or headers");
         if (text.Contains("%[unique-id]", StringComparison.Ordinal))

@@ -50,7 +50,7 @@ internal static class UserListReader
         }
 
         if (hasFile && section.GetScalar("file") is { } file && !reading.TrySkip(file.Text))
-            RuleErrors.ParseOrReport(reading, file, () => AddFile(hashes, file.Text, read => reading.RecordFile(file.Path, read)));
+            RuleErrors.ParseOrReport(reading, file, () => AddFile(hashes, file.Text, read => reading.RecordList(file.Path, read)));
         section.RejectUnknownKeys();
         return new UserList(hashes);
     }

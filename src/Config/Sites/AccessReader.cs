@@ -28,7 +28,7 @@ internal sealed class AccessReader(ConfigReadContext reading)
     {
         if (_users.TryGetValue(file, out var users) || (file.Text.StartsWith('/') && reading.TrySkip(file.Text)))
             return users;
-        var call = new ActionSyntax([], RuleKind.BackendRequest, reading.UserLists, read => reading.RecordFile(file.Path, read));
+        var call = new ActionSyntax([], RuleKind.BackendRequest, reading.UserLists, read => reading.RecordList(file.Path, read));
         users = RuleErrors.ParseOrReport(reading, file, () => AuthActions.FindUserList(call, file.Text));
         UserListReader.AdviseOnHashes(reading, file.Text, users);
         return _users[file] = users;

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Text;
 using HaActors.Config.Routing;
 using HaActors.Config.Syntax;
-using HaActors.Net.Files;
 using HaActors.Net.Model;
 
 namespace HaActors.Config.Sites;
@@ -75,10 +74,9 @@ internal static class WaitingRoomReader
     {
         if (ErrorPages.TryOmit(reading, file, "waiting-room-page"))
             return [];
-        if (reading.ReadFile(file, name => InputFile.ReadBytes(name, ErrorPages.MaxFileSize)) is not { } bytes)
+        if (FileEncodings.ReadText(reading, file, ErrorPages.MaxFileSize) is not { } text)
             return [];
         reading.RecordFile(file.Path, file.Text);
-        var text = FileText.Decode(bytes);
         if (text.Trim() is "" or ['H', 'T', 'T', 'P', '/', ..])
             reading.Fail(file, "must be an HTML page, without a status line or headers");
         return Encoding.UTF8.GetBytes(text);

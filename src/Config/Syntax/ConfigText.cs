@@ -16,6 +16,9 @@ internal sealed class ConfigText(string text, ImmutableArray<string> lines, Immu
     /// <summary>The files that could not be read. If there are any, the text must not be used.</summary>
     public ImmutableArray<ConfigError> Errors => errors;
 
+    /// <summary>An error for each file that only <see cref="Net.Files.EncodingMigration"/> can read.</summary>
+    internal ImmutableArray<ConfigError> Undecided { get; set; } = [];
+
     /// <summary>Empty if the text is not from a file.</summary>
     internal string FullPath { get; init; } = "";
 

@@ -192,7 +192,7 @@ internal static class ConfigTree
         private string ValidateEncoding(string text, string path, string source)
         {
             if (text.Contains(FileText.Unreadable))
-                errors.Add(new ConfigError(path, null, "contains invalid UTF-8: save the file as UTF-8", source));
+                errors.Add(new ConfigError(path, null, FileText.InvalidEncoding, source));
             return text;
         }
 

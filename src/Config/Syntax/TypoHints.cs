@@ -17,7 +17,7 @@ internal static partial class TypoHints
     {
         var text = string.Concat(HoconTokenizer.Split(line).Select(token => Simplify(line, token)));
         return text.AsSpan().IndexOfAny(Typographic) >= 0 ? TypographicQuotesHint
-            : text.Contains(FileText.Unreadable) ? "; it contains invalid UTF-8: save the file as UTF-8"
+            : text.Contains(FileText.Unreadable) ? $"; it {FileText.InvalidEncoding}"
             : SingleQuotedPattern().IsMatch(text) ? "; single quotes are not valid: use \""
             : text.Contains(';') ? "; a semicolon is not a separator: use a comma"
             : SecondKeyOnLinePattern().Match(text) is { Success: true } next ? $"; a comma is missing before {next.Groups["key"].Value}"

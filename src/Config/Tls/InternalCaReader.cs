@@ -103,7 +103,7 @@ internal sealed class InternalCaReader(ConfigReadContext reading, string setting
             return;
         }
 
-        if ((KeptText ?? reading.ReadFile(file, ReadText)) is not { } text)
+        if ((KeptText ?? FileEncodings.ReadText(reading, file, MaxFileBytes)) is not { } text)
             return;
         Root = InternalRoot.Parse(text);
         if (Root is null)

@@ -43,7 +43,13 @@ internal static class PemFile
     }
 
     /// <summary>Returns the content of a file as strict PEM, or null if it cannot be read.</summary>
-    public static string? ReadText(ConfigReadContext reading, ConfigScalar file) => reading.ReadFile(file, name => PemText.Read(name));
+    public static string? ReadText(ConfigReadContext reading, ConfigScalar file)
+    {
+        var text = reading.ReadFile(file, name => PemText.Read(name));
+        if (text is not null)
+            FileEncodings.Validate(reading, file.Path, file.Text, FileEncodings.AnyLine());
+        return text;
+    }
 
     /// <summary>Returns why .NET's TLS (status pages, cluster port) cannot use a key type; null if it can.</summary>
     public static string? ValidateManagedKeyType(string algorithm) =>

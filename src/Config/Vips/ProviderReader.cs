@@ -95,6 +95,8 @@ internal static partial class ProviderReader
         // The error message omits the value, because the operator may have written the secret token here instead of a file path.
         if (path is not null && (!path.Text.StartsWith('/') || path.Text.Contains('\0')))
             section.Reading.Fail(path.Path, null, "must be the absolute path of a file", path.Source);
+        else if (path is not null)
+            FileEncodings.Validate(section.Reading, path.Path, path.Text, FileEncodings.CommentOfList());
         return path?.Text ?? "";
     }
 

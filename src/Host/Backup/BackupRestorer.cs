@@ -25,7 +25,7 @@ internal sealed partial class BackupRestorer(BackupArchive archive, string state
         {
             if (file.Path != archive.Origin.Config)
                 return file;
-            var text = FileText.Decode(file.Content);
+            var text = EncodingMigration.Decode(file.Content);
             var end = OpeningBrace().IsMatch(text) ? text.LastIndexOf('}') : text.Length;
             return file with { Content = Encoding.UTF8.GetBytes(text.Insert(end, $"\n# Set by haactors restore.\n{lines}")) };
         }

@@ -6,12 +6,11 @@ namespace HaActors.Host.Lists;
 /// <param name="Key">For a list, the whole line.</param>
 /// <param name="Value">Empty in a list.</param>
 /// <param name="FileValue">The value in the file; null for an added entry.</param>
-/// <param name="IsLegacy">True if its line was not valid UTF-8.</param>
-public sealed record ListEntry(int Id, string Key, string Value, string? FileValue, bool IsLegacy)
+public sealed record ListEntry(int Id, string Key, string Value, string? FileValue)
 {
     internal bool IsChanged => Value != FileValue;
 
-    internal FileLine ToLine() => new(Value.Length == 0 ? Key : $"{Key} {Value}", Number: 0, IsLegacy);
+    internal FileLine ToLine() => new(Value.Length == 0 ? Key : $"{Key} {Value}", Number: 0);
 }
 
 /// <summary>Consecutive entries, which the worker compiles together. IDs ascend in the order of the list.</summary>
@@ -81,14 +80,14 @@ internal sealed class ListEntries
 
     public void Add(string key, string value, ListDelta delta)
     {
-        var entry = new ListEntry(_lastEntryId + 1, key, value, FileValue: null, IsLegacy: false);
+        var entry = new ListEntry(_lastEntryId + 1, key, value, FileValue: null);
         delta.Segments.Add(Append(entry));
         delta.Added.Add(entry);
     }
 
     public void SetValue(ListEntry entry, string value, ListDelta delta)
     {
-        var next = entry with { Value = value, IsLegacy = false };
+        var next = entry with { Value = value };
         var segment = _segments[FindSegment(entry)];
         segment.Entries[segment.Entries.FindIndex(each => each.Id == entry.Id)] = next;
         _byKey[entry.Key] = Array.ConvertAll(_byKey[entry.Key], each => each.Id == entry.Id ? next : each);

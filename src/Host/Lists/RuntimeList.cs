@@ -101,7 +101,7 @@ internal sealed class RuntimeList(int id, string name, string path, Func<string,
             .Select(file => new MapChange(file.Key, [.. file], IsWhole: delta is null, [.. segments.Select(ToPart)]));
 
         static MapPart ToPart(ListSegment segment) =>
-            new(segment.Id, [.. segment.Entries.Select(entry => new MapEntry(entry.Key, entry.Value, entry.IsLegacy))]);
+            new(segment.Id, [.. segment.Entries.Select(entry => new MapEntry(entry.Key, entry.Value))]);
     }
 
     /// <summary>The ways in which rules compare a text with the keys. Null stands for a comparison of numbers or bytes.</summary>
@@ -119,11 +119,11 @@ internal sealed class RuntimeList(int id, string name, string path, Func<string,
         List<ListEntry> entries = new(lines.Count);
         foreach (var line in lines)
         {
-            var (key, value, _) = isMap ? MapEntry.Parse(line.Text, line.IsLegacy) : new MapEntry(line.Text, "", line.IsLegacy);
+            var (key, value) = isMap ? MapEntry.Parse(line.Text) : new MapEntry(line.Text, "");
             if (hasComments && key.AsSpan().IndexOfAny('#', ';') is >= 0 and var comment)
                 key = key[..comment].Trim();
             if (key.Length > 0)
-                entries.Add(new ListEntry(entries.Count + 1, key, value, value, line.IsLegacy));
+                entries.Add(new ListEntry(entries.Count + 1, key, value, value));
         }
 
         return entries;

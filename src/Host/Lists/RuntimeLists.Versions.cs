@@ -37,7 +37,7 @@ internal sealed partial class RuntimeLists
         try
         {
             foreach (var (key, value) in entries)
-                Validate(list, new ListEntry(0, key, value, FileValue: null, IsLegacy: false));
+                Validate(list, new ListEntry(0, key, value, FileValue: null));
             MakeRoom(version, entries.Count, entries.Sum(entry => entry.Key.Length + entry.Value.Length));
         }
         catch (ListException error) when (!error.IsMalformed || entries.Count > 1)

@@ -124,7 +124,7 @@ internal sealed partial class RuntimeLists(
     {
         RequireRoom(entries.Count, entries.Sum(entry => entry.Key.Length + entry.Value.Length));
         foreach (var (key, value) in entries)
-            Validate(list, new ListEntry(0, key, value, FileValue: null, IsLegacy: false));
+            Validate(list, new ListEntry(0, key, value, FileValue: null));
         var added = Change(list, delta =>
         {
             foreach (var (key, value) in entries)

@@ -18,7 +18,7 @@ internal sealed class EntryFile
         Kind = kind;
         var entries = kind == FileKind.Authorities
             ? ListCertificates(content).Select(name => (name, ""))
-            : FileText.Decode(content).Split('\n').Select(line => Parse(kind, line.Trim()));
+            : EncodingMigration.Decode(content).Split('\n').Select(line => Parse(kind, line.Trim()));
         foreach (var (key, value) in entries)
             _values.TryAdd(key, value);
         _values.Remove("");

@@ -31,6 +31,7 @@ internal sealed partial class HighFrequencyMonitorParser
     {
         var reader = new HighFrequencyMonitorParser(file, warnings);
         reader.Tokenize(text.ReplaceLineEndings("\n"));
+        reader._tokens.ForEach(token => ImportFile.CheckEncoding(file, token.Line, [token.Text]));
         var fields = ImmutableArray.CreateBuilder<ConfigField>();
         while (reader._position < reader._tokens.Count)
         {

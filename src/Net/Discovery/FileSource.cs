@@ -78,6 +78,8 @@ internal sealed class FileSource(string path, TimeProvider time) : ServerSource
         {
             foreach (var (index, line) in text.Split('\n').Select(line => line.Split('#')[0].Trim()).Index())
             {
+                if (line.Contains(FileText.Unreadable))
+                    return LookupResult.Failed($"{name}:{index + 1}: {FileText.InvalidEncoding}");
                 try
                 {
                     if (line.Length > 0 && ServerEntry.Parse(line) is var server && !servers.TryAdd(server.Name, server))

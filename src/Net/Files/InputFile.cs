@@ -1,3 +1,4 @@
+using System.Text.Unicode;
 using HaActors.Net.Native;
 
 namespace HaActors.Net.Files;
@@ -27,18 +28,17 @@ public static class InputFile
     public static List<FileLine> ReadLines(string file, int maxBytes = MaxBytes)
     {
         var bytes = ReadBytes(file, maxBytes);
-        var unicode = RejectBinary(file, FileText.DecodeUnicode(bytes));
-        var legacy = unicode.Contains(FileText.Unreadable) ? FileText.Decode(bytes).Split('\n') : null;
+        var text = RejectBinary(file, EncodingMigration.Decode(bytes));
+        var unconverted = Utf8.IsValid(bytes) || bytes.Contains((byte)0) ? null : FileText.Decode(bytes).Split('\n');
         var lines = new List<FileLine>();
         var number = 0;
-        foreach (var range in unicode.AsSpan().Split('\n'))
+        foreach (var range in text.AsSpan().Split('\n'))
         {
-            var line = unicode.AsSpan()[range];
-            var isLegacy = legacy is not null && !line.SequenceEqual(legacy[number]);
-            var text = (isLegacy ? legacy![number].AsSpan() : line).Trim();
+            var line = text.AsSpan()[range].Trim();
+            var isConverted = unconverted?[number].Contains(FileText.Unreadable) == true;
             number++;
-            if (text is [not '#', ..])
-                lines.Add(new FileLine(text.ToString(), number, isLegacy));
+            if (line is [not '#', ..])
+                lines.Add(new FileLine(line.ToString(), number) { IsConverted = isConverted });
         }
 
         return lines;
@@ -92,5 +92,8 @@ public static class InputFile
 
 /// <summary>An entry of a list, map or password file.</summary>
 /// <param name="Number">The line number, from 1.</param>
-/// <param name="IsLegacy">True if the line was not valid UTF-8.</param>
-public readonly record struct FileLine(string Text, int Number, bool IsLegacy);
+public readonly record struct FileLine(string Text, int Number)
+{
+    /// <summary>True if <see cref="EncodingMigration"/> has read bytes of the line as Windows-1252.</summary>
+    public bool IsConverted { get; init; }
+}

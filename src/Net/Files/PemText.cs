@@ -20,7 +20,7 @@ public static partial class PemText
     public static string Read(string file, int maxBytes = MaxBytes)
     {
         var bytes = InputFile.ReadBytes(file, maxBytes);
-        return DerFile.TryConvertToPem(file, bytes) ?? Normalize(file, FileText.Decode(bytes));
+        return DerFile.TryConvertToPem(file, bytes) ?? Normalize(file, EncodingMigration.Decode(bytes));
     }
 
     /// <exception cref="InputFileException">The file is unreadable, or a block is damaged.</exception>

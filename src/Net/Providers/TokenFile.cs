@@ -14,7 +14,7 @@ public static class TokenFile
     {
         try
         {
-            var text = InputFile.ReadText(provider.TokenFile, MaxLength).Trim();
+            var text = EncodingMigration.Decode(InputFile.ReadBytes(provider.TokenFile, MaxLength)).Trim();
             var isLogin = provider.Type == ProviderType.HetznerDedicated;
             var isValid = text.Length > 0 && !text.Any(char.IsControl)
                 && (isLogin ? text.Contains(':') : text.All(c => c is > ' ' and <= '~'));

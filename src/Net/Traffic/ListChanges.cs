@@ -28,13 +28,12 @@ public sealed record MapChange(string File, ImmutableArray<HttpMatch> Matches, b
 public sealed record MapPart(int Id, ImmutableArray<MapEntry> Entries);
 
 /// <summary>A key of a map and its value.</summary>
-/// <param name="IsLegacy">True if its line was not valid UTF-8.</param>
-public readonly record struct MapEntry(string Key, string Value, bool IsLegacy)
+public readonly record struct MapEntry(string Key, string Value)
 {
     /// <summary>Splits a line of a map file.</summary>
-    public static MapEntry Parse(string line, bool isLegacy)
+    public static MapEntry Parse(string line)
     {
         var pair = line.Split([' ', '\t'], 2, StringSplitOptions.TrimEntries);
-        return new MapEntry(pair[0], pair.Length < 2 ? "" : pair[1], isLegacy);
+        return new MapEntry(pair[0], pair.Length < 2 ? "" : pair[1]);
     }
 }

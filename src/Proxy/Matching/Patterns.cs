@@ -31,9 +31,18 @@ public static class Patterns
     }
 
     /// <summary>Returns the bytes that match a value. HTTP does not declare an encoding, so both UTF-8 and Latin-1 match.</summary>
-    internal static byte[][] Encode(string value) => !Ascii.IsValid(value) && FileText.TryEncodeLegacy(value) is { } legacy
-        ? [Encoding.UTF8.GetBytes(value), legacy]
+    internal static byte[][] Encode(string value) => !Ascii.IsValid(value) && TryEncodeLatin1(value) is { } latin1
+        ? [Encoding.UTF8.GetBytes(value), latin1]
         : [Encoding.UTF8.GetBytes(value)];
+
+    /// <summary>Encodes a text with one byte per character. Returns null if Latin-1 and Windows-1252 lack one of them.</summary>
+    internal static byte[]? TryEncodeLatin1(string text)
+    {
+        if (!text.AsSpan().ContainsAnyExceptInRange('\0', '\xff'))
+            return Encoding.Latin1.GetBytes(text);
+        var bytes = EncodingMigration.Windows1252.GetBytes(text);
+        return EncodingMigration.Windows1252.GetString(bytes) == text ? bytes : null;
+    }
 
     /// <summary>Escapes the characters that cannot appear in a request target, as UTF-8.</summary>
     public static string PercentEncode(string value) => Encoding.ASCII.GetString(PercentEncode(Encoding.UTF8.GetBytes(value)));

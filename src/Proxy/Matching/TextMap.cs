@@ -23,9 +23,18 @@ internal sealed class TextMap
 
     /// <param name="match">Exact, Begin or End.</param>
     public TextMap(IEnumerable<MapEntry> lines, HttpMatch match)
+        : this(lines.SelectMany(line => Encode(line, isConverted: false)), match)
+    {
+    }
+
+    private TextMap(string file, HttpMatch match)
+        : this(ListFile.Read(file).SelectMany(line => Encode(MapEntry.Parse(line.Text), line.IsConverted)), match)
+    {
+    }
+
+    private TextMap(IEnumerable<(byte[] Key, byte[] Value)> entries, HttpMatch match)
     {
         Match = match;
-        var entries = Encode(lines);
         if (match == HttpMatch.Exact)
         {
             _exact = new Dictionary<byte[], byte[]>(new ByteComparer()).GetAlternateLookup<ReadOnlySpan<byte>>();
@@ -37,11 +46,6 @@ internal sealed class TextMap
         var all = entries.ToArray();
         _affixes = new AffixTable(Array.ConvertAll(all, entry => entry.Key), ignoreCase: false, isSuffix: match == HttpMatch.End);
         _values = Array.ConvertAll(all, entry => entry.Value);
-    }
-
-    private TextMap(string file, HttpMatch match)
-        : this(ListFile.Read(file).Select(line => MapEntry.Parse(line.Text, line.IsLegacy)), match)
-    {
     }
 
     public HttpMatch Match { get; }
@@ -68,18 +72,15 @@ internal sealed class TextMap
         return _values[found];
     }
 
-    private static IEnumerable<(byte[] Key, byte[] Value)> Encode(IEnumerable<MapEntry> lines)
+    private static IEnumerable<(byte[] Key, byte[] Value)> Encode(MapEntry line, bool isConverted)
     {
-        foreach (var line in lines)
+        // A value is sent with the bytes of its file. The first of duplicate keys wins.
+        var value = (isConverted ? Patterns.TryEncodeLatin1(line.Value) : null) ?? Encoding.UTF8.GetBytes(line.Value);
+        foreach (var key in Patterns.Encode(line.Key))
         {
-            // A value is sent in the encoding of its line. The first of duplicate keys wins.
-            var value = (line.IsLegacy ? FileText.TryEncodeLegacy(line.Value) : null) ?? Encoding.UTF8.GetBytes(line.Value);
-            foreach (var key in Patterns.Encode(line.Key))
-            {
-                yield return (key, value);
-                if (key is [(byte)'/', ..] && !Ascii.IsValid(key))
-                    yield return (Patterns.PercentEncode(key), value);
-            }
+            yield return (key, value);
+            if (key is [(byte)'/', ..] && !Ascii.IsValid(key))
+                yield return (Patterns.PercentEncode(key), value);
         }
     }
 

@@ -94,22 +94,18 @@ public sealed class KeyAdviceTests
         Assert.All(advised, error => Assert.Matches(@"write [\w.-]+ = off\b", error.Rule));
     }
 
-    [Theory]
-    [InlineData(Site, "canary", "docs/servers/balancing.md#canaries")]
-    [InlineData(Site, "request-id", "docs/operations/logs.md#log-json-with-a-request-id")]
-    [InlineData(Site, "keepalive", "docs/reference/keys/backends.md#habackend-defaultshttp-reuse")]
-    [InlineData(Site, "oidc", "docs/web/logins.md")]
-    [InlineData(Service, "consul", "docs/servers/changing-servers.md#discovery")]
-    [InlineData("ha { # }", "data-dir", "docs/cluster/partitions.md#the-state-folder")]
-    public void Unknown_key_names_the_closest_task_with_its_page(string place, string word, string link) =>
-        Assert.Matches($"Closest task in the manual: \".+\", {Regex.Escape(link)}", Read(place, $"{word} = x"));
+    [Fact]
+    public void Unknown_key_names_the_page_of_tasks_unless_it_is_a_typo()
+    {
+        Assert.EndsWith("docs/start/tasks.md", Read(Site, "canary = x"));
+        Assert.DoesNotContain("docs/", Read(Site, "stiky = on"));
+    }
 
     [Theory]
     [InlineData(Site, "ca", "ha.cluster.")]
     [InlineData(Site, "port", "ha.admin.")]
     [InlineData("ha.admin { # }", "password", "ha.vip-defaults.")]
     [InlineData("ha.alerts { # }", "interval", "ha.provider-defaults.")]
-    [InlineData("ha.cluster { # }", "password", "docs/web/")]
     public void Key_of_an_unrelated_block_is_not_offered(string place, string word, string unrelated) =>
         Assert.DoesNotContain(unrelated, Read(place, $"{word} = x"));
 
@@ -119,7 +115,7 @@ public sealed class KeyAdviceTests
 
     [Fact]
     public void Large_block_without_a_match_is_not_listed() =>
-        Assert.Equal("unknown key; haactors explain ha.backend-defaults lists the valid keys", Read(Backend, "zzyzx = 1"));
+        Assert.StartsWith("unknown key; haactors explain ha.backend-defaults lists the valid keys. ", Read(Backend, "zzyzx = 1"));
 
     [Theory]
     [InlineData(Backend, "check = on")]

@@ -22,7 +22,6 @@ public sealed class TypoHintsTests
     {
         { "UTF-8 with a mark", [.. Encoding.UTF8.Preamble, .. Encoding.UTF8.GetBytes(Good)] },
         { "UTF-16", [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes(Good)] },
-        { "UTF-16 without a mark", Encoding.Unicode.GetBytes(Good) },
         { "big-endian", [.. Encoding.BigEndianUnicode.Preamble, .. Encoding.BigEndianUnicode.GetBytes(Good)] },
         { "Windows line ends", Encoding.UTF8.GetBytes(Good.ReplaceLineEndings("\r\n")) },
         { "tabs", Encoding.UTF8.GetBytes(Good.Replace("  ", "\t")) },

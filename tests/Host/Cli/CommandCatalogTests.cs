@@ -74,7 +74,7 @@ public sealed class CommandCatalogTests : CommandTest
     [InlineData("h2:9110 leave", "works only on this machine")]
     [InlineData("h2:0 status", "1-65535")]
     [InlineData("ban delete 203.0.113.7", "Did you mean haactors ban remove?")]
-    [InlineData("server disable", "#take-a-server-out-of-service")]
+    [InlineData("server disable", "docs/start/tasks.md")]
     public void Mistake_is_explained(string line, string expected) => Assert.Contains(expected, Parse(line).FindMistake());
 
     [Theory]
@@ -114,14 +114,15 @@ public sealed class CommandCatalogTests : CommandTest
     }
 
     [Fact]
-    public void Unknown_command_names_the_closest_task_unless_it_is_a_typo()
+    public void Unknown_command_names_the_page_of_tasks_unless_it_is_a_typo()
     {
-        Assert.EndsWith("\"Uninstall the package\", docs/start/install.md#remove", Parse("uninstall").FindMistake());
+        Assert.EndsWith("docs/start/tasks.md", Parse("uninstall").FindMistake());
         Assert.DoesNotContain("manual", Parse("upgrad").FindMistake());
     }
 
     [Fact]
-    public void Word_that_no_description_has_shows_no_command() => Assert.Equal("Unknown command 'xyzzy'.", Parse("xyzzy").FindMistake());
+    public void Word_that_no_description_has_shows_no_command() =>
+        Assert.StartsWith("Unknown command 'xyzzy'.\nTo find a task", Parse("xyzzy").FindMistake());
 
     [Theory]
     [InlineData("node --config a.conf", "run")]

@@ -3,7 +3,7 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Import.Tests.Lists;
 
-/// <summary>A value outside ASCII means the same in a rule, in a list of any encoding, and after an import.</summary>
+/// <summary>A value outside ASCII means the same in a rule, in a list in UTF-8 or UTF-16, and after an import.</summary>
 public sealed class PatternEncodingTests
 {
     [Theory]
@@ -21,7 +21,7 @@ public sealed class PatternEncodingTests
         using var files = new TempFiles();
         var file = files.Write("list", "");
         AssertDenies(value);
-        foreach (var encoding in new[] { Encoding.UTF8, Encoding.Unicode, CodePagesEncodingProvider.Instance.GetEncoding(1252)! })
+        foreach (var encoding in new[] { Encoding.UTF8, Encoding.Unicode })
         {
             File.WriteAllText(file, $"{value}\r\n", encoding);
             AssertDenies($"-f {file}");

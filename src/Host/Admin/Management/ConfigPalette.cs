@@ -294,7 +294,9 @@ internal static class ConfigPalette
     private static ConfigText LoadFile(Invocation run, string file)
     {
         var content = run.Values.ContainsKey(DraftContent.Name) ? ReadDraftContent(run, ConfigLoader.MaxLength) : null;
-        return ConfigLoader.Load(file, content is null ? null : new ConfigDraft(file, Path.GetFullPath(file)) { Content = content });
+        var text = ConfigLoader.Load(file, content is null ? null : new ConfigDraft(file, Path.GetFullPath(file)) { Content = content });
+        RevisionException.ThrowIfAny(text.Undecided);
+        return text;
     }
 
     private static bool IsYes(Invocation run, string argument) => run[argument] is "yes" or "no"

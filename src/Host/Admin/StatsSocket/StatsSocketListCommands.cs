@@ -84,7 +84,7 @@ internal sealed class StatsSocketListCommands(StatsSocketContext source, bool fo
 
     private static (string Key, string Value) ParsePair(string line)
     {
-        var entry = MapEntry.Parse(line.Trim(), isLegacy: false);
+        var entry = MapEntry.Parse(line.Trim());
         return (entry.Key, entry.Value);
     }
 

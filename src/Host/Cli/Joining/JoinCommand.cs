@@ -52,7 +52,7 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
         var text = (argument, file) switch
         {
             (null or "-", "") or (null, "-") => input.ReadLine() ?? "",
-            (null, _) => FileText.DecodeUnicode(InputFile.ReadBytes(file, MaxTokenFileBytes, allowsPipe: true)),
+            (null, _) => FileText.Decode(InputFile.ReadBytes(file, MaxTokenFileBytes, allowsPipe: true)),
             (_, "") => argument,
             _ => throw new RevisionException("give either TOKEN or --token-file"),
         };

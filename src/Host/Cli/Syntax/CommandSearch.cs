@@ -46,7 +46,7 @@ internal static partial class CommandSearch
     }
 
     /// <summary>Leaves out options, addresses and file names, which do not say what is wanted.</summary>
-    public static List<string> ListPhrases(IEnumerable<string> typed) =>
+    private static List<string> ListPhrases(IEnumerable<string> typed) =>
         [.. typed.TakeWhile(word => !word.StartsWith('-')).Where(word => !word.AsSpan().ContainsAny("./:")).Take(MaxWords)];
 
     private static bool IsAdvanced(Command command) => command.Hidden || command.Parents.Any(group => group.Hidden);

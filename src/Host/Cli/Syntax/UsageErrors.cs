@@ -25,7 +25,7 @@ internal static class UsageErrors
             var scope = unknown[0] == parsed.Tokens[0].Value ? parsed.RootCommandResult.Command : command;
             var isCommand = scope.Subcommands.Count > 0 && !unknown[0].StartsWith('-');
             var message = DescribeUnknown(scope, unknown).TrimEnd();
-            return isCommand ? message + ListMatches(createRoot(), parsed) + NameTask(scope, unknown[0], parsed) : message;
+            return isCommand ? message + ListMatches(createRoot(), parsed) + NameTaskPage(scope, unknown[0]) : message;
         }
 
         return parsed.Errors.Count == 0 ? null : string.Join('\n', parsed.Errors.Select(error => error.Message).Distinct());
@@ -70,13 +70,10 @@ internal static class UsageErrors
     }
 
     /// <summary>A close spelling needs no page of the manual.</summary>
-    private static string NameTask(Command scope, string word, ParseResult parsed)
-    {
-        if (Spelling.Correct(word, scope.Subcommands.Where(command => !command.Hidden).Select(command => command.Name)) is not null)
-            return "";
-        var phrases = CommandSearch.ListPhrases(parsed.Tokens.Select(token => token.Value));
-        return ManualSearch.Describe(string.Join(' ', phrases), "docs/operations/") is { } task ? $"\n{task}" : "";
-    }
+    private static string NameTaskPage(Command scope, string word) =>
+        Spelling.Correct(word, scope.Subcommands.Where(command => !command.Hidden).Select(command => command.Name)) is null
+            ? $"\n{KeyAdvice.TaskPage}"
+            : "";
 
     private static string? SuggestOption(Command command, string word)
     {

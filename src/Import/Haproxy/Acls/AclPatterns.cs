@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Config;
 using HaActors.Net.Files;
 
 namespace HaActors.Import.Haproxy.Acls;
@@ -73,8 +74,11 @@ internal sealed record AclFile(string Name, bool IgnoresCase, bool IsMap);
 internal static class PatternFile
 {
     /// <summary>Returns null if the file cannot be read.</summary>
+    /// <exception cref="IOException">An entry is not valid UTF-8.</exception>
     public static ImmutableArray<string>? TryReadLines(string file)
     {
+        if (FileEncodings.FindInvalidLine(file, FileEncodings.CommentOfList()) is { } invalid)
+            throw ImportFile.CreateEncodingError(file, invalid);
         try
         {
             return [.. InputFile.ReadLines(file).Select(line => line.Text)];

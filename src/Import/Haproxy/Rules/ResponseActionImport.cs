@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using HaActors.Config.Routing;
 using HaActors.Config.Values;
 using HaActors.Import.Haproxy.Acls;
+using HaActors.Net.Files;
 
 namespace HaActors.Import.Haproxy.Rules;
 
@@ -119,7 +120,7 @@ internal static partial class ResponseActionImport
     {
         try
         {
-            return ImportFile.Read(file) is { Length: <= 8000 } text ? text : null;
+            return ImportFile.Read(file) is { Length: <= 8000 } text && !text.Contains(FileText.Unreadable) ? text : null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
