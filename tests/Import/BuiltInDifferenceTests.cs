@@ -61,7 +61,7 @@ public sealed class BuiltInDifferenceTests
     [InlineData("without a login", "stats enable", "stats auth a:b")]
     [InlineData("BACKEND-SERVER", "use-server a if { path /a }", "")]
     [InlineData("only some of", "http-request use-service prometheus-exporter", "stats enable")]
-    [InlineData("DNS rebinding", "listen b\nmode http\nbind *:81\nstats enable", "listen b\nmode http\nbind *:81\nstats auth a:b")]
+    [InlineData("local users", "listen b\nmode http\nbind *:81\nstats enable", "listen b\nmode http\nbind *:81\nstats auth a:b")]
     public void Behaviour_difference_from_haproxy_is_reported_once_and_only_for_affected_configurations(
         string text, string affected, string unaffected)
     {

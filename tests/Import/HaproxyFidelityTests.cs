@@ -38,8 +38,8 @@ public sealed class HaproxyFidelityTests
     [InlineData(@"http-request set-path '%[path,regsub(a,\x62\.)]'", "", "regsub(a,b.)")]
     [InlineData("", "listen b\nmode tcp\nbind *:81\nuse_backend b if { req.ssl_alpn h2 }\nserver b 10.0.10.5:80", "\"alpn h2\"")]
     [InlineData("", "option httpchk\nhttp-check expect rstring [^[:upper:]]", "expect-regex = \"[^A-Z]\"")]
-    [InlineData("", "defaults\nmode http\ntimeout client 5s\nlisten stats\nbind *:81\nstats enable",
-        "{ bind = \"*:81\", hosts = [\"*\"], aliases = [\"/haproxy?stats\"] }")]
+    [InlineData("", "defaults\nmode http\ntimeout client 5s\nlisten stats\nbind *:81\nstats auth a:b",
+        "{ bind = \"*:81\", viewers = [\"a:b\"], aliases = [\"/haproxy?stats\"] }")]
     [InlineData("http-request use-service prometheus-exporter", "", "pages { address = \"127.0.0.1:27099\", maxconn = 8 }")]
     [InlineData("http-request use-service prometheus-exporter if { path /metrics }", "", "set-header Host 127.0.0.1:27099")]
     [InlineData("http-request return status 404 if { path /a }", "", "return 404 if")]
@@ -56,7 +56,7 @@ public sealed class HaproxyFidelityTests
     [InlineData(@"reqirep ^Host:\ www\.(.*) Host:\ \1", "", "replace-header Host ^www")]
     [InlineData(
         "", "global\nstats socket /run/haactors/a mode 660 level admin", "{ bind = \"/run/haactors/a\", mode = 660, level = admin }")]
-    [InlineData("", "listen stats\nbind *:81\nstats uri /lb", "{ bind = \"*:81\", hosts = [\"*\"], aliases = [\"/lb\"] }")]
+    [InlineData("", "listen stats\nbind *:81\nstats uri /lb\nstats auth a:b", "aliases = [\"/lb\"]")]
     public void Fully_supported_setting_is_imported_without_a_warning(string frontend, string backend, string output)
     {
         var import = Import(frontend, backend);

@@ -77,7 +77,7 @@ public sealed class HaproxyImportTests
                 disabled
             listen stats
                 bind *:9000
-                stats enable
+                stats auth a:b
                 mode http
             frontend www
                 enabled

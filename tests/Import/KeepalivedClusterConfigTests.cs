@@ -58,6 +58,8 @@ public sealed class KeepalivedClusterConfigTests
     [InlineData("/etc/keepalived/check_app.sh haproxy-vip", true)]
     [InlineData("curl -sf http://127.0.0.1/haproxy", true)]
     [InlineData("pgrep haproxy-exporter", true)]
+    [InlineData("/container/service/keepalived/assets/check.sh", true)]
+    [InlineData("/usr/sbin/service haproxy status", false)]
     public void Track_script_is_omitted_only_if_it_checks_the_haproxy_process(string script, bool stays)
     {
         var import = ImportRun.Of(keepalived: $"vrrp_script look {{\n script \"{script}\"\n}}\n" + Instance("track_script {\n look\n }"));

@@ -17,6 +17,10 @@ options:
     description: Consents to the removal of an address or a frontend.
     type: bool
     default: false
+  allow_minority:
+    description: Applies the text without a majority of the nodes, at the risk of a conflict.
+    type: bool
+    default: false
   nodes:
     description: The number of members for which to wait first, for up to two minutes.
     type: int
@@ -68,6 +72,7 @@ def apply(module, node, text):
     """Returns the result, and the published files. Only the node knows which files the text names, and it refuses others up front."""
     arguments = ["config", "apply", "-", "--comment", "ansible", "--wait-for-nodes", str(module.params["nodes"])]
     arguments += ["--allow-removal"] if module.params["allow_removal"] else []
+    arguments += ["--allow-minority"] if module.params["allow_minority"] else []
     arguments += ["--dry-run"] if module.check_mode else []
 
     def publish(files):
@@ -107,6 +112,7 @@ def main():
             **common.ARGUMENTS,
             "files": {"type": "list", "elements": "str", "default": []},
             "allow_removal": {"type": "bool", "default": False},
+            "allow_minority": {"type": "bool", "default": False},
             "nodes": {"type": "int", "default": 1},
         },
         supports_check_mode=True)

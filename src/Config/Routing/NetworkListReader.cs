@@ -30,6 +30,21 @@ internal static class NetworkListReader
         return lists;
     }
 
+    /// <summary>Reads a frontend's <c>accept-proxy-from</c>. A default applies only to the frontends with <c>accept-proxy</c>.</summary>
+    public static ImmutableArray<IPNetwork>? ReadProxySenders(Section frontend)
+    {
+        const string Key = "accept-proxy-from";
+        if (frontend.Find(Key) is not { } value)
+            return null;
+        var acceptsProxy = frontend.GetBool("accept-proxy");
+        if (!acceptsProxy && value.Path.StartsWith("ha.frontends.", StringComparison.Ordinal))
+            frontend.Reading.Fail(value, "needs accept-proxy = on");
+        if (frontend.GetList(Key).IsEmpty)
+            frontend.Reading.Fail(value, "must list an address, a network or a file. To admit every peer, delete the line");
+        var senders = ReadNetworks(frontend, Key);
+        return acceptsProxy ? senders : null;
+    }
+
     /// <summary>Reads a list of networks and of files that list networks.</summary>
     public static ImmutableArray<IPNetwork> ReadNetworks(Section section, string key)
     {

@@ -149,6 +149,7 @@ internal static class TrafficReader
             Login = LoginReader.Read(section.GetSection("login")),
             Http3 = section.GetBool("http3"),
             AcceptProxy = section.GetBool("accept-proxy"),
+            ProxySenders = NetworkListReader.ReadProxySenders(section),
             ServerNames = ReadServerNames(section),
             ConnectionRules =
                 RuleReader.Read(section, "connection-rules", acls, http is null ? RuleKind.Connection : RuleKind.HttpConnection),

@@ -19,6 +19,13 @@ internal sealed class ChangesSince012(ConfigResult read) : ReleaseChanges("0.12"
         .. ListFileChanges(),
         .. ListStatusChanges(),
         .. ListLimitChanges(),
+        .. ListImportChanges(),
+    ];
+
+    private Change[] ListImportChanges() =>
+    [
+        new(Frontends(frontend => frontend.Http is { NormalizesHost: false }),
+            "HTTP/2 and absolute URIs lose a default port in their host. A rule that names HOST:80 or HOST:443 must also name HOST"),
     ];
 
     private Change[] ListAccessChanges() =>

@@ -14,7 +14,10 @@ internal static class HaproxyImport
     {
         var statements = HaproxyParser.Read(files, warnings);
         var paths = new RelativePaths(statements, options?.OriginalFolder, warnings);
-        var parsed = HaproxySection.Split([.. statements.Select(paths.ResolveInRule)], warnings);
+        var isTemplate = statements.ToLookup(ServerImport.IsNamedDefault);
+        foreach (var template in isTemplate[true])
+            warnings.AddCosmetic(template, "not imported: it applies only to servers that name it with from.");
+        var parsed = HaproxySection.Split([.. isTemplate[false].Select(paths.ResolveInRule)], warnings);
         parsed = HealthcheckSections.Merge(AcmeAdvice.RemoveChallengeRules(parsed, warnings), warnings);
         var routes = new ProxyRoutes(parsed);
         ImmutableArray<HaproxySection> sections = [.. parsed.Select(section => ResolveMode(section, routes, warnings))];

@@ -44,7 +44,8 @@ internal static class HaproxyKeywords
         NoEffect("bind|stats", "process|thread|shards *", "Every event loop accepts connections."),
 
         Lost(TopLevel, "log-forward *", "forward logs with a syslog daemon."),
-        Cosmetic("*", "description ..., id|guid|guid-prefix|name|node|localpeer *", "the status does not show this label."),
+        Cosmetic("*", "description ..., id|guid|guid-prefix|node|localpeer *", "the status does not show this label."),
+        Cosmetic("bind|stats", "name *", "the status does not show this label."),
         Cosmetic("*", "log ..., log-* ..., error-log-format *, capture ..., declare ..., ring *, traces, debug, "
             + "option dontlog*|log*|socket-stats|httpslog", "the access log differs. See log.sessions and log-format."),
         Cosmetic("log|option", "len|format|sample *, clf, emerg|alert|crit|err|warning|notice",

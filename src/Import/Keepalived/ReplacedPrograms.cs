@@ -72,7 +72,7 @@ internal static partial class ReplacedPrograms
         ProcessCheckPattern().Match(line) is { Success: true } match ? match.Groups["program"].Value : null;
 
     [GeneratedRegex(
-        @"(?:\b(?:killall|pidof|pgrep|pkill|systemctl|service|rc-service|ps|supervisorctl)\b[^|;&]*|/init\.d/"
+        @"(?:\b(?:killall|pidof|pgrep|pkill|systemctl|service|rc-service|ps|supervisorctl)(?![\w/])[^|;&]*|/init\.d/"
         + @"|\|\s*grep\b[^|;&]*|\.?/?run/(?:\w+/)?)(?<![\w-])(?<program>haproxy|keepalived)(?![\w-])")]
     private static partial Regex ProcessCheckPattern();
 

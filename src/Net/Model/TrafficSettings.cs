@@ -90,6 +90,9 @@ public sealed record FrontendSettings(
     /// <summary>Connections start with a PROXY header, version 1 or 2, that identifies the client (<c>accept-proxy</c>).</summary>
     public bool AcceptProxy { get; init; }
 
+    /// <summary>The peers that may send that header. Null admits all, and an empty list none.</summary>
+    public ImmutableArray<IPNetwork>? ProxySenders { get; init; }
+
     /// <summary>
     /// Selects backends by TLS server name, exact or <c>*.domain</c>, and passes the handshake through unchanged. Clients with another
     /// name, no name or no TLS go to <see cref="Backend"/>.

@@ -86,7 +86,7 @@ public readonly record struct FailureKind(string Frontend, string Backend, strin
         SessionOutcome.ServerHandshakeFailed => ("server-tls", "The TLS handshake with the server failed. Check its certificate."),
         SessionOutcome.BadResponse => ("bad-response", "The server's response was not valid HTTP."),
         SessionOutcome.BadRequest => ("bad-request", "The client's request was malformed, too large or not permitted."),
-        SessionOutcome.BadHeader => ("bad-proxy-header", "The client did not send the PROXY header that accept-proxy requires."),
+        SessionOutcome.BadHeader => ("bad-proxy-header", "The peer sent no valid PROXY header, or is not in accept-proxy-from."),
         SessionOutcome.RequestTimeout => ("request-timeout", "The client did not send a complete request in time."),
         SessionOutcome.HandshakeFailed => ("client-tls", "The TLS handshake with the client failed."),
         SessionOutcome.HeadersTooLarge =>

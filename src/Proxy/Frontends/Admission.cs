@@ -40,7 +40,7 @@ internal struct Admission(LoopFrontend frontend)
             return true;
         }
 
-        if (latest.Settings.AcceptProxy != former.Settings.AcceptProxy || !PassesRules(latest, session) || !PassesTls(latest, session))
+        if (!KeepsSenders(latest.Settings, former.Settings) || !PassesRules(latest, session) || !PassesTls(latest, session))
         {
             State = AdmissionState.Refused;
             return true;
@@ -56,6 +56,10 @@ internal struct Admission(LoopFrontend frontend)
 
     private static bool HasEndpoint(FrontendSettings latest, FrontendSettings former, Session session) =>
         latest.Binds.SequenceEqual(former.Binds) || session.Client.LocalName.ToEndPoint().FindReceiver(latest.Binds) is not null;
+
+    // The header has replaced the peer's address, so any other list may exclude the peer.
+    private static bool KeepsSenders(FrontendSettings latest, FrontendSettings former) => latest.AcceptProxy == former.AcceptProxy
+        && (latest.ProxySenders is not { } senders || (former.ProxySenders is { } earlier && earlier.SequenceEqual(senders)));
 
     private static bool PassesRules(LoopFrontend latest, Session session)
     {

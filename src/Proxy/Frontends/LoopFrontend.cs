@@ -1,5 +1,6 @@
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Limits;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Core;
@@ -33,6 +34,7 @@ internal sealed class LoopFrontend
             ? LogFormat.FromSetting(settings.LogFormat, isHttp: Http is not null)
             : LogFormat.FromLoginSetting(settings.LogFormat);
         IsTls = tls is not null;
+        ProxySenders = settings.ProxySenders is { } senders ? AddressRanges.Of(senders) : null;
         MaxConnections = settings.HasDefaultMaxConnections && Http?.Sites is not null
             ? Math.Max(settings.MaxConnections, loop.Memory.Budget.SiteClients)
             : settings.MaxConnections;
@@ -64,6 +66,9 @@ internal sealed class LoopFrontend
     public bool IsRetired => Runtime.Latest != this;
 
     public bool IsTls { get; }
+
+    /// <inheritdoc cref="FrontendSettings.ProxySenders"/>
+    public AddressRanges? ProxySenders { get; }
 
     /// <summary>True if the frontend no longer accepts connections. Open ones should end soon.</summary>
     public bool IsClosed => Listeners.Count == 0;

@@ -350,6 +350,13 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     /// <param name="fault">The session's outcome if the result is <see cref="PrefaceState.Invalid"/>.</param>
     protected PrefaceState ReadProxyHeader(out SessionOutcome fault)
     {
+        if (Frontend.ProxySenders?.Contains(Endpoints.Source.AddressBytes) == false)
+        {
+            Frontend.CountDeniedConnection();
+            fault = SessionOutcome.BadHeader;
+            return PrefaceState.Invalid;
+        }
+
         var memory = Loop.Memory;
         var received = Sockets.Peek(Client.Fd, memory.Input);
         fault = received > 0 ? SessionOutcome.BadHeader : SessionOutcome.ClientReset;

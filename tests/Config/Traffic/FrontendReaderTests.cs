@@ -12,7 +12,8 @@ public sealed class FrontendReaderTests
         var settings = TestConfig.ReadValid(TestConfig.Node + TestConfig.App + """
             ha.backends.app.servers.s2 { address = "[2001:db8::2]:8080", send-proxy = v2 }
             ha.backends.shop.servers.s1.address = "10.77.0.12:8081"
-            ha.frontends.www { bind = ["*:443", "[::]:443", "[2001:db8::1]:80"], backend = app, accept-proxy = true, defer-accept = true, log = false
+            ha.frontends.www { bind = ["*:443", "[::]:443", "[2001:db8::1]:80"], backend = app, accept-proxy = true
+                               defer-accept = true, log = false
                                inspect-timeout = 2s, server-names = ["shop.example.org shop", "*.example.org app"] }
             """);
         var www = settings.Services.Frontends[0];
@@ -23,6 +24,28 @@ public sealed class FrontendReaderTests
         var server = settings.Services.Backends[0].Servers[1];
         Assert.Equal(("2001:db8::2", 8080, ProxyHeader.Version2), (server.Host, server.Port, server.SendProxy));
     }
+
+    [Theory]
+    [InlineData("", null)]
+    [InlineData("ha.frontend-defaults.accept-proxy-from = [10.0.0.50, \"2001:db8::/32\"]", "10.0.0.50/32 2001:db8::/32")]
+    [InlineData("ha.frontends.a.accept-proxy-from = /dev/null", "")]
+    public void Proxy_senders_apply_to_the_frontends_that_accept_the_header(string line, string? expected)
+    {
+        var frontends = TestConfig.ReadValid(TestConfig.Node + TestConfig.App + $$"""
+            ha.frontends { a { bind = "*:80", backend = app, accept-proxy = on }, b { bind = "*:81", backend = app } }
+            {{line}}
+            """).Services.Frontends;
+
+        Assert.Equal([expected, null], frontends.Select(each => each.ProxySenders is { } senders ? string.Join(' ', senders) : null));
+    }
+
+    [Theory]
+    [InlineData("accept-proxy-from = 10.0.0.50", "needs accept-proxy = on")]
+    [InlineData("accept-proxy = on, accept-proxy-from = []", "must list an address")]
+    [InlineData("accept-proxy = on, accept-proxy-from = balancer", "must be an address or a network")]
+    public void Proxy_senders_that_cannot_apply_are_refused(string keys, string rule) =>
+        Assert.Contains(rule, TestConfig.ReadSingleError(
+            TestConfig.Node + TestConfig.App + $"ha.frontends.a {{ bind = \"*:80\", backend = app, {keys} }}").Rule);
 
     [Fact]
     public void Disabled_frontend_is_validated_but_does_not_listen()

@@ -1,4 +1,5 @@
 using HaActors.Net.Steering;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Config.Tests.Vips;
 

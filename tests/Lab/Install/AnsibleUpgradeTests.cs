@@ -71,7 +71,7 @@ public sealed class AnsibleUpgradeTests(ITestOutputHelper output)
     private static void Upgrade(AnsibleSite site)
     {
         // The previous release does not know this key.
-        const string NewKey = "ha.frontend-defaults.accept-proxy-from = []\n";
+        const string NewKey = "ha.frontend-defaults.accept-proxy-from = [10.0.0.50]\n";
         site.Variables["haactors_package"] = site.Package;
         site.Write("cluster.conf.j2", $"{AnsibleSite.Configuration}{NewKey}ha.site-defaults.timeot = 5s");
         var refusal = site.Play(2, "--check");

@@ -62,6 +62,20 @@ public sealed partial class ListCommandTests
     }
 
     [SkippableFact]
+    public void Key_is_deleted_and_set_only_in_the_current_version()
+    {
+        using var twins = new TwinProxies();
+        var map = TwinProxies.Write("a.map", "a.test one\nb.test one\n");
+        twins.Start($"    use_backend %[req.hdr(host),map({map},other)]\n{Backends}");
+        twins.Node.Send($"prepare map {map}; add map @1 {map} a.test two; add map @1 {map} b.test two");
+
+        twins.Node.Send($"del map {map} a.test; set map {map} b.test other");
+
+        Assert.Matches(@"^\S+ b.test other\n+$", twins.Node.Send($"show map {map}"));
+        Assert.Matches(@"^\S+ a.test two\n\S+ b.test two\n+$", twins.Node.Send($"show map @1 {map}"));
+    }
+
+    [SkippableFact]
     public void Version_whose_input_has_not_arrived_whole_is_not_committed()
     {
         using var twins = new TwinProxies();

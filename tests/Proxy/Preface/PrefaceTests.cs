@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -54,6 +55,31 @@ public sealed class PrefaceTests
 
         server.Expect("PROXY TCP4 192.0.2.7 198.51.100.1 1111 443\r\nhello");
         Assert.Equal("192.0.2.7:1111", Assert.Single(plane.Plane.ListSessions(new SessionFilter(), 10)).Client.ToString());
+    }
+
+    [Theory]
+    [InlineData("127.0.0.0/8", true)]
+    [InlineData("192.0.2.7/32", false)]
+    [InlineData(null, false)]
+    public void Only_a_listed_peer_may_send_a_PROXY_header(string? network, bool isServed)
+    {
+        using var plane = new ProxyFixture(loops: 1);
+        ImmutableArray<IPNetwork> senders = network is null ? [] : [IPNetwork.Parse(network)];
+        plane.Plane.OpenFrontend(plane.Frontend with { AcceptProxy = true, ProxySenders = senders });
+        using var listener = plane.Listen();
+        plane.UseServers(listener);
+        using var client = plane.Connect();
+
+        if (!isServed)
+        {
+            client.ExpectReset();
+            Assert.False(listener.Poll(0, SelectMode.SelectRead));
+            return;
+        }
+
+        client.SendText("PROXY TCP4 192.0.2.7 192.0.2.1 1111 80\r\npayload");
+        using var server = listener.Accept();
+        server.Expect("payload");
     }
 
     [Fact]

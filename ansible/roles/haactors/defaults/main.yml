@@ -10,4 +10,5 @@ haactors_version: ""
 haactors_group: "{{ group_names[0] if group_names | length == 1 else 'haactors' }}"
 haactors_address: ""
 haactors_allow_removal: false
+haactors_allow_minority: false
 haactors_drain_timeout: 6m

@@ -47,6 +47,10 @@ argument_specs:
         description: Consents to the removal of an address or a frontend and, when the role adopts a cluster, of a site or a local key.
         type: bool
         default: false
+      haactors_allow_minority:
+        description: Applies a change without a majority of the nodes. Set it for one run, and only if the missing nodes get no change.
+        type: bool
+        default: false
       haactors_drain_timeout:
         description: How long to wait for the connections of a drained node.
         type: str

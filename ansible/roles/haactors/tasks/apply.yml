@@ -6,6 +6,7 @@
     has_lines: "{{ haactors_config is not mapping }}"
     files: "{{ haactors_variables.published }}"
     allow_removal: "{{ haactors_allow_removal }}"
+    allow_minority: "{{ haactors_allow_minority }}"
     nodes: "{{ haactors_expected }}"
     pending_files: "{{ haactors_copied_paths }}"
     release: "{{ haactors_release }}"

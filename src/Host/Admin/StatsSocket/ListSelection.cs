@@ -10,13 +10,14 @@ internal sealed record ListSelection(PreparedVersion? Version, ListEntry[] Entri
     /// <summary>Returns the reference that <c>show</c> prints for an entry. Each version numbers its entries from 1.</summary>
     public static string FormatReference(int version, ListEntry entry) => $"0x{((long)version << 32) + entry.Id:x}";
 
-    /// <summary>Finds the entries with a key, or the one with a reference. As in HAProxy 2.6, prepared versions are searched too.</summary>
+    /// <summary>Finds the current entries with a key, as HAProxy 3.2 does, or the entry with a reference in any version.</summary>
     public static List<ListSelection> Find(RuntimeList list, string key)
     {
+        var prepared = list.Versions.Prepared.Where(_ => key.StartsWith('#'));
         List<ListSelection> all =
         [
             new(Version: null, Find(list.Versions.Current, list.Entries, key)),
-            .. list.Versions.Prepared.Select(version => new ListSelection(version, Find(version.Number, version.Entries, key))),
+            .. prepared.Select(version => new ListSelection(version, Find(version.Number, version.Entries, key))),
         ];
         return all.FindAll(selection => selection.Entries.Length > 0);
     }

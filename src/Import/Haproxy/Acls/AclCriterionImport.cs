@@ -136,6 +136,8 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
         }
 
         facts.Lists.ReportTrailingSpaces(patterns, match, at);
+        if (fetch.Name == "hdr" && sample.Converters.IsEmpty && match is "str" or "beg" or "end" or "sub" or "dir" or "dom")
+            facts.Lists.ReportCommas(patterns, at);
         string? whyCopied = null;
         var usesFiles = !patterns.Files.IsEmpty || sample.Converters.Any(ListImport.IsMap);
         // The files may change at run time, so a test of a known text must not be evaluated now.

@@ -27,6 +27,9 @@ internal sealed record FrontendFacts(
     /// <summary>True for a frontend in mode tcp in which HAProxy waits for the client's data before it selects a backend.</summary>
     public bool InspectsContent { get; init; }
 
+    /// <summary>Receives the peers that may send a PROXY header. Null unless the binds have <c>accept-proxy</c>.</summary>
+    public List<HoconItem>? ProxySenders { get; init; }
+
     /// <summary>The ALPN protocols of the binds, in order of preference.</summary>
     public ImmutableArray<string> Protocols { get; init; } = [];
 

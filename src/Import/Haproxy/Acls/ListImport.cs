@@ -81,6 +81,21 @@ internal sealed class ListImport(ImportWarnings warnings)
         }
     }
 
+    /// <summary>HAProxy's <c>hdr</c> compares only the values between commas, whereas a node also compares the whole header.</summary>
+    public void ReportCommas(AclPatterns patterns, Statement at)
+    {
+        var sources = patterns.Files.Where(file => HasComma(patterns with { All = [], Files = [file] })).Select(file => file.Name)
+            .Concat(HasComma(patterns with { Files = [] }) ? [$"{at}"] : []);
+        foreach (var source in sources)
+        {
+            warnings.AddLoss(at, source, "an entry with a comma never matches hdr in HAProxy, but does on a node. Delete such entries, or "
+                + "write req.fhdr if they are meant to match.");
+        }
+
+        // HAProxy does not split a quoted string.
+        bool HasComma(AclPatterns part) => Copy(part).Any(pattern => pattern.Text.Split('"')[0].Contains(','));
+    }
+
     /// <summary>Names the regular expressions that a node cannot match, if they are why a test has no translation.</summary>
     public static Formula BlameExpressions(AclPatterns patterns, Formula.Unknown unknown)
     {

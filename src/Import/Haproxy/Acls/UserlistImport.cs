@@ -10,14 +10,14 @@ internal sealed record ImportedUser(string Name, string? Password, string Hash, 
 /// <summary>Reads a <c>userlist</c> (configuration manual, section 3.4).</summary>
 internal static class UserlistImport
 {
-    public static ImmutableArray<ImportedUser> Read(HaproxySection list)
+    public static ImmutableArray<ImportedUser> Read(HaproxySection list, ImportWarnings warnings)
     {
-        var groups = list.LinesOf("group")
+        var groups = ListFirstOfEachName(list, "group", warnings)
             .Select(line => (Name: line[1], Users: ReadOptionValue(line, "users").Split(',')))
             .ToArray();
         return
         [
-            .. list.LinesOf("user").Select(line => new ImportedUser(
+            .. ListFirstOfEachName(list, "user", warnings).Select(line => new ImportedUser(
                 line[1],
                 ReadOptionValue(line, "insecure-password") is { Length: > 0 } password ? password : null,
                 ReadOptionValue(line, "password"),
@@ -26,6 +26,14 @@ internal static class UserlistImport
                     .. groups.Where(group => group.Users.Contains(line[1])).Select(group => group.Name),
                 ])),
         ];
+    }
+
+    private static List<Statement> ListFirstOfEachName(HaproxySection list, string keyword, ImportWarnings warnings)
+    {
+        var lines = list.LinesOf(keyword).ToLookup(line => line[1]);
+        foreach (var repeated in lines.SelectMany(each => each.Skip(1)))
+            warnings.AddCosmetic(repeated.Consume(), $"{keyword} {repeated[1]}", "not imported: HAProxy too uses only the first line.");
+        return [.. lines.Select(each => each.First())];
     }
 
     private static string ReadOptionValue(Statement line, string word) => line.Consume(2).ConsumeOption(word, 2) ?? "";

@@ -75,7 +75,8 @@ internal sealed class HttpFrontendRuleImport(
 
         // The first matching use-backend rule wins.
         RequestRules.AddRange([.. _useServerRules, .. _useBackendRules]);
-        ResponseRules.AddRange(ResponseRuleImport.Read(section, facts, "", warnings));
+        var servesStatistics = section.FindBackends(backends).Prepend(section).Any(each => each.Stats is not null);
+        ResponseRules.AddRange(ResponseRuleImport.Read(section, facts, "", warnings, servesStatistics));
     }
 
     private ImportedRule StoreCapture(CapturedHeader capture)

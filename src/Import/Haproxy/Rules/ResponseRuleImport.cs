@@ -6,8 +6,21 @@ namespace HaActors.Import.Haproxy.Rules;
 /// <summary>Imports the <c>http-response</c> and <c>http-after-response</c> rules of a section, in order.</summary>
 internal static class ResponseRuleImport
 {
-    public static List<ImportedRule> Read(HaproxySection section, FrontendFacts facts, string backend, ImportWarnings warnings) =>
-        [.. Read("http-response", section, facts, backend, warnings), .. Read("http-after-response", section, facts, backend, warnings)];
+    /// <summary>Is set for a request to the statistics page, to which HAProxy applies no <c>http-response</c> rule.</summary>
+    public const string StatisticsVariable = "served.statistics";
+
+    public static List<ImportedRule> Read(
+        HaproxySection section, FrontendFacts facts, string backend, ImportWarnings warnings, bool servesStatistics = false)
+    {
+        var exempt = servesStatistics
+            ? Formula.AclTest.Create("statistics-page", [new AclLine($"var({StatisticsVariable})", false, [])], section.Head)
+            : Formula.False;
+        return
+        [
+            .. Read("http-response", exempt, section, facts, backend, warnings),
+            .. Read("http-after-response", Formula.False, section, facts, backend, warnings),
+        ];
+    }
 
     /// <summary>Returns what becomes of a rule that replaces responses without restricting access; null for any other.</summary>
     public static ImportedAction? FindDispensableGuard(Statement line, SectionAcls acls)
@@ -48,14 +61,14 @@ internal static class ResponseRuleImport
             : null;
     }
 
+    /// <param name="allowed">The responses that skip the rules.</param>
     private static List<ImportedRule> Read(
-        string keyword, HaproxySection section, FrontendFacts facts, string backend, ImportWarnings warnings)
+        string keyword, Formula allowed, HaproxySection section, FrontendFacts facts, string backend, ImportWarnings warnings)
     {
         var prefix = keyword == "http-response" ? "" : "always ";
         var rules = new List<ImportedRule>();
         var acls = new SectionAcls(section, new AclCriterionImport(facts, backend, isResponse: true));
         var format = new FormatImport(section, facts, backend, isResponse: true);
-        var allowed = Formula.False;
         foreach (var line in section.LinesOf(keyword))
         {
             var (words, condition) = SectionRuleImport.SplitCondition(line.Consume().WordsFrom(1));

@@ -23,6 +23,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
     private readonly Dictionary<string, Formula> _tracked = [];
     private Formula _allowed = Formula.False;
     private Formula _served = Formula.False;
+    private ProxySenderImport? _peerRules;      // set while the rules see the sender of a PROXY header
     private bool _canEmitAllow;
     private bool _isConnectionStage;
 
@@ -64,8 +65,10 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         {
             _allowed = Formula.False;
             _isConnectionStage = backend.Length == 0 && (stage != "content" || !facts.IsHttp);
+            _peerRules = stage == "connection" && backend.Length == 0 && facts.ProxySenders is not null ? new() : null;
             foreach (var line in section.Lines.Where(line => line.Keyword == "tcp-request" && line[1] == stage))
                 ImportRule(line, NormalizeConnectionAction(line.WordsFrom(2)));
+            WriteProxySenders();
         }
 
         // The remaining rule types need mode http.
@@ -100,6 +103,16 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
     public static Formula StatsCondition(string uri, Statement at) => Formula.And(
         Formula.AclTest.Create("stats", [new AclLine("url-beg", false, [uri])], at),
         Formula.AclTest.Create("stats-method", [new AclLine("method", false, ["GET", "HEAD", "POST"])], at));
+
+    private void WriteProxySenders()
+    {
+        if (_peerRules?.FirstGuard is not { } guard)
+            return;
+        if (_peerRules.TryList() is { } senders)
+            facts.ProxySenders!.AddRange(senders);
+        else
+            AddDenyRule(guard, new ImportedAction(ActionKind.Guard, "reject"), _peerRules.Unsupported);
+    }
 
     /// <summary>True if the line may deny access in a way that no request rule can express.</summary>
     private bool IsUnsupportedGuard(Statement line) => line.Words switch
@@ -173,6 +186,14 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         var full = Formula.And(Formula.Not(_allowed), when);
         warnings.SetCause(line, full.UnknownCause);
         warnings.SetCause(line, imported.Cause);
+        if (_peerRules is not null && imported.Kind == ActionKind.Guard && full.Acls.Any())
+        {
+            _peerRules.AddGuard(line, full);
+            return;
+        }
+
+        if (_peerRules is not null && imported.Kind is not (ActionKind.Allow or ActionKind.Guard))
+            ProxySenderImport.ReportOther(line, full, warnings);
         if (action is [var name, ..] && name.StartsWith("track-sc", StringComparison.Ordinal))
             full = ExcludeTracked(name, full, keyed is null ? Formula.True : FindKeyCondition(action, line));
         // An earlier rule that sets a part of the key may have been dropped.

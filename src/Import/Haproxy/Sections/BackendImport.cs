@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Import.Haproxy.Acls;
 using HaActors.Import.Haproxy.Rules;
 using HaActors.Import.Haproxy.Syntax;
 
@@ -108,6 +109,8 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file, So
         var facts = file.FactsOf(section);
         var rules = new SectionRuleImport(section, facts, section.Name, _warnings) { HasLaterRules = lastRules.Length > 0 };
         rules.Read();
+        if (section.IsStatistics)
+            rules.Rules.Insert(0, new ImportedRule($"set-var {ResponseRuleImport.StatisticsVariable} 1", Formula.True, section.Head));
 
         // Rules always see the complete request head, so they need no delay.
         section.Consume("tcp-request", "inspect-delay");

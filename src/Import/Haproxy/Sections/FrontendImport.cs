@@ -106,6 +106,7 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
             HasTlsSibling = !kind.IsTls && section.Binds.Any(line => line.Words.Contains("ssl")),
             InspectsContent = !section.IsHttp
                 && section.FindLast("tcp-request", "inspect-delay") is not null && section.FindLast("tcp-request", "content") is not null,
+            ProxySenders = kind.AcceptProxy ? [] : null,
             Captures = CapturedHeader.FindAll(section, section.FindBackends(file.Backends)),
             Protocols = [.. binds[0].Alpn?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? []],
         };
@@ -134,6 +135,8 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         if (section.FindEffectiveOption("clitcpka", "tcpka")?.Consume(2) is { } keepAlive)
             block.Set("tcpka", "true", keepAlive);
         var (closedBy, backend) = section.IsHttp ? HttpFrontendImport.Write(block, section, facts, file) : WriteTcp(block, facts);
+        if (facts.ProxySenders is [_, ..] senders)
+            block.SetList("accept-proxy-from", senders);
         var restricted = binds.Select(bind => bind.ClosedBy).OfType<Statement>().ToList();
         closedBy ??= restricted.FirstOrDefault();
         foreach (var line in restricted.Where(line => line != closedBy))

@@ -26,7 +26,7 @@ internal sealed class HaproxyFile
         Sockets = new LocalSockets(sections);
         Userlists = sections.Where(section => section.Head.Keyword == "userlist")
             .DistinctBy(section => section.Name)
-            .ToDictionary(section => section.Name, UserlistImport.Read);
+            .ToDictionary(section => section.Name, section => UserlistImport.Read(section, warnings));
         ErrorFiles = sections.Where(section => section.Head.Keyword == "http-errors")
             .DistinctBy(section => section.Name)
             .ToDictionary(section => section.Name);

@@ -23,6 +23,7 @@ internal sealed class ServerImport
     [
         .. CheckOptions, .. AgentOptions, .. TlsOptions, "weight", "maxconn", "cookie", "track", "slowstart", "on-marked-down", "id",
         "resolvers", "init-addr", "init-state", "proto", "namespace", "interface", "guid", "proxy-v2-options", "redir", "on-marked-up",
+        "from",
     ];
 
     private readonly HaproxyFile _file;
@@ -41,7 +42,8 @@ internal sealed class ServerImport
             _values["verify"] = "none";
         if (file.Global.MinServerTls is { } version)
             _values["ssl-min-ver"] = $"TLSv{version}";
-        foreach (var inherited in defaults)
+        // The option from replaces the defaults. It is not imported, and so prevents the switch.
+        foreach (var inherited in HasOption(line, firstOption, "from") ? [] : defaults)
             ReadOptions(inherited, 1);
         ReadOptions(line, firstOption);
         Consume("sni-auto", "check-sni-auto");
@@ -51,6 +53,20 @@ internal sealed class ServerImport
             Consume(AgentOptions);
         if (!Has("ssl") && !(IsChecked && Has("check-ssl")))
             Consume(TlsOptions);
+    }
+
+    /// <summary>True for a <c>default-server</c> line with a name, which is a template and no default.</summary>
+    public static bool IsNamedDefault(Statement line) => line.Keyword == "default-server" && HasOption(line, 1, "name");
+
+    private static bool HasOption(Statement line, int start, string option)
+    {
+        for (var i = start; i < line.Words.Length; i += OptionsWithValue.Contains(line[i]) ? 2 : 1)
+        {
+            if (line[i] == option)
+                return true;
+        }
+
+        return false;
     }
 
     private void ReadOptions(Statement line, int start)

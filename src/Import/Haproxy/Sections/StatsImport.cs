@@ -7,9 +7,9 @@ using HaActors.Import.Haproxy.Syntax;
 namespace HaActors.Import.Haproxy.Sections;
 
 /// <summary>
-/// Replaces HAProxy's statistics page and metrics exporter by the HaActors status pages. A section that serves nothing else becomes
-/// <c>admin.http</c>. If a section also serves other traffic, the status pages listen on loopback and generated backends forward to them,
-/// so that the section's binds, paths, logins and rules stay in force.
+/// Replaces HAProxy's statistics page and metrics exporter by the HaActors status pages. A section that has a login and serves nothing else
+/// becomes <c>admin.http</c>. Otherwise the status pages listen on loopback and generated backends forward to them, so that the section's
+/// binds, paths, logins and rules stay in force.
 /// </summary>
 internal static class StatsImport
 {
@@ -25,7 +25,7 @@ internal static class StatsImport
             return sections;
         if (serving.SelectMany(each => each.Lines).FirstOrDefault(IsExporter) is { } exporter)
             warnings.AddDifference(exporter, "only some of HAProxy's metrics are exported. Check dashboards and alerts.");
-        if (serving is [var only] && IsDedicated(only)
+        if (serving is [var only] && IsDedicated(only) && LoginsOf(only).Length > 0
             && BindImport.Read(only.Binds.Single(), only, global, new(sections), warnings) is { } bind && FitsPages(bind))
         {
             var pages = only.IsDisabled ? new HoconBlock() : ha.GetOrAddBlock("admin").GetOrAddBlock("http", only.Head);
@@ -100,7 +100,6 @@ internal static class StatsImport
     private static bool IsDedicated(HaproxySection section) => section.IsFrontend && section.Binds.Count() == 1 && section.Lines.All(line =>
         !line.HasParseError && line.Words switch
         {
-            [_, _, _] when IsExporter(line) => LoginsOf(section).Length == 0,
             [_, _, _, "if", "{", "path", "/metrics", "}"] when IsExporter(line) => true,
             ["stats", "scope" or "http-request", ..] => false,
             _ => line.Keyword is not ("server" or "server-template" or "default_backend" or "use_backend" or "monitor-uri" or "redirect"
@@ -111,27 +110,12 @@ internal static class StatsImport
     {
         pages.SetQuoted("bind", endpoint);
         var (logins, admin) = (LoginsOf(section), section.FindLast("stats", "admin"));
-        var mayAct = logins.Length > 0 && admin?.Words is [_, _, "if", "TRUE"];
-        if (logins.Length > 0)
-        {
-            pages.SetList(mayAct ? "auth" : "viewers", logins);
-
-            // HAProxy's exporter needs no login even if its statistics page does.
-            if (section.Lines.Any(IsExporter))
-                pages.Set("public-metrics", "true");
-        }
-        else
-        {
-            pages.SetList("hosts", ["*"]);
-            if (!endpoint.StartsWith("127.", StringComparison.Ordinal))
-            {
-                warnings.AddDifference(section.Head,
-                    "this port serves all status pages to every client. Set admin.http.viewers, or hosts against DNS rebinding.");
-            }
-        }
-
-        if (HasStats(section))
-            pages.SetList("aliases", [UriOf(section)]);
+        var mayAct = admin?.Words is [_, _, "if", "TRUE"];
+        pages.SetList(mayAct ? "auth" : "viewers", logins);
+        // HAProxy's exporter needs no login even if its statistics page does.
+        if (section.Lines.Any(IsExporter))
+            pages.Set("public-metrics", "true");
+        pages.SetList("aliases", [UriOf(section)]);
         if (!mayAct)
             WarnIfAdmin(section, warnings);
         admin?.Consume();
@@ -204,7 +188,7 @@ internal static class StatsImport
         var content = scope is [_, ..] ? $"the counters of {string.Join(", ", scope)}" : "the status tables";
         warnings.AddCosmetic(at, "stats", $"{uri} shows {content}. The live page is at admin.http.bind, {LocalEndpoint}.");
         WarnIfAdmin(section, warnings);
-        return [section with { Stats = (uri, name, at) }, CreateBackend(at, name, rules)];
+        return [section with { Stats = (uri, name, at) }, CreateBackend(at, name, rules) with { IsStatistics = true }];
     }
 
     /// <summary>

@@ -60,6 +60,9 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
     /// <summary>The URI of the statistics and the generated backend that serves them; null if the section has none.</summary>
     public (string Uri, string Backend, Statement Line)? Stats { get; init; }
 
+    /// <summary>True for the generated backend of a section's <see cref="Stats"/>.</summary>
+    public bool IsStatistics { get; init; }
+
     /// <summary>Returns the backends that this frontend may send traffic to. A name from the request may select any of them.</summary>
     public IEnumerable<HaproxySection> FindBackends(IReadOnlyDictionary<string, HaproxySection> all)
     {

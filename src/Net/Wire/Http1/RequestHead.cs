@@ -26,6 +26,7 @@ internal sealed class RequestHead(byte[]? hostBuffer = null) : MessageHead(isRes
     private int _targetLength;
     private int _authorityStart;
     private int _authorityLength;
+    private int _defaultPortLength;
     private int _pathStart;
     private int _pathLength;
     private int _queryLength;
@@ -58,7 +59,12 @@ internal sealed class RequestHead(byte[]? hostBuffer = null) : MessageHead(isRes
 
     public ReadOnlySpan<byte> Target(ReadOnlySpan<byte> bytes) => bytes.Slice(_targetStart, _targetLength);
 
-    public ReadOnlySpan<byte> Authority(ReadOnlySpan<byte> bytes) => bytes.Slice(_authorityStart, _authorityLength);
+    /// <summary>
+    /// The host of an absolute target. Rules that compare the host as it is get it without the scheme's default port, as in HAProxy
+    /// (RFC 3986 section 6.2.3).
+    /// </summary>
+    public ReadOnlySpan<byte> Authority(ReadOnlySpan<byte> bytes) =>
+        bytes.Slice(_authorityStart, NormalizesHost ? _authorityLength : _authorityLength - _defaultPortLength);
 
     /// <summary>
     /// The path without the query. For an absolute target without a path it is <c>/</c>, or <c>*</c> for OPTIONS (RFC 9112 section 3.2.4).
@@ -203,7 +209,7 @@ internal sealed class RequestHead(byte[]? hostBuffer = null) : MessageHead(isRes
     private HeadError ParseTarget(ReadOnlySpan<byte> bytes)
     {
         var target = Target(bytes);
-        _authorityStart = _authorityLength = 0;
+        _authorityStart = _authorityLength = _defaultPortLength = 0;
         _pathStart = _targetStart;
         if (target[0] == '*')
         {
@@ -224,6 +230,7 @@ internal sealed class RequestHead(byte[]? hostBuffer = null) : MessageHead(isRes
             _authorityLength = authority;
             if (authority == 0 || !IsHost(Authority(bytes)))
                 return HeadError.BadTarget;
+            _defaultPortLength = MeasureDefaultPort(target[..(scheme + authority)]);
             _pathStart = _authorityStart + authority;
             target = target[(scheme + authority)..];
         }
@@ -240,6 +247,15 @@ internal sealed class RequestHead(byte[]? hostBuffer = null) : MessageHead(isRes
         || StartsWith(target, "ws://"u8) || StartsWith(target, "wss://"u8)
             ? target.IndexOf((byte)':') + "://".Length
             : 0;
+
+    /// <param name="origin">A scheme and an authority.</param>
+    private static int MeasureDefaultPort(ReadOnlySpan<byte> origin)
+    {
+        if (origin[^1] == ':')
+            return 1;
+        var port = StartsWith(origin, "https"u8) ? ":443"u8 : ":80"u8;
+        return StartsWith(origin, "http"u8) && origin.EndsWith(port) ? port.Length : 0;
+    }
 
     private HeadError ReadRequestFields(ReadOnlySpan<byte> bytes)
     {

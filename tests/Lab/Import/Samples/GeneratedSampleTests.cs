@@ -10,14 +10,13 @@ using HaActors.Tests.Shared;
 namespace HaActors.Lab.Tests.Import.Samples;
 
 /// <summary>
-/// The promise of "safe to switch" for samples: unless the import warns that a section changes behaviour, HAProxy and the node respond
+/// The promise of "safe to switch": unless the import warns that a section changes behaviour, HAProxy and the node respond
 /// alike to every request. The exceptions are the documented differences in Cases/sample-differences.txt.
 /// </summary>
 [Trait("Tier", "Gate")]
 public sealed partial class GeneratedSampleTests
 {
     private const string Host = "a", HaproxyAddress = "127.0.0.2", NodeAddress = "127.0.0.3";
-    private const int SetupsPerSeed = 100;
 
     // Both programs merge or omit the errors of some lines, so they are asked again about the remaining sections.
     private const int MaxRounds = 20;
@@ -37,14 +36,26 @@ public sealed partial class GeneratedSampleTests
     ];
 
     [SkippableFact]
-    public void Section_without_a_warning_responds_as_in_HAProxy()
+    public void Section_without_a_warning_responds_as_in_HAProxy() => Run(SampleSetup.Draw, Compare);
+
+    [SkippableFact]
+    public void Guard_without_a_warning_admits_the_same_clients_as_in_HAProxy() => Run(AccessSetup.Draw, (setup, _) =>
+        from request in setup.ListRequests()
+        let theirs = request.Send(HaproxyAddress, setup.Port)
+        let ours = request.Send(NodeAddress, setup.Port)
+        where theirs != ours
+        select $"{setup}\n    {request} => HAProxy: {theirs}, the node: {ours}");
+
+    private static void Run<T>(
+        Func<int, Random, Func<string, string, string>, T> draw, Func<T, (Regex Section, Regex Request)[], IEnumerable<string>> compare)
+        where T : IGeneratedSetup
     {
         Needs.Program("haproxy", "haproxy");
         using var node = new LabNode(Host, "10.77.0.11", Programs.Folder);
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
         var setups = TestSeeds.List("HA_SAMPLE_SEEDS", 2).Select(seed => new Random(seed))
-            .SelectMany(random => Enumerable.Repeat(random, SetupsPerSeed))
-            .Select((random, number) => SampleSetup.Draw(number, random, TwinProxies.Write)).ToList();
+            .SelectMany(random => Enumerable.Repeat(random, T.PerSeed))
+            .Select((random, number) => draw(number, random, TwinProxies.Write)).ToList();
         var drawn = setups.Count;
 
         RemoveReported(setups, HaproxyError(), "haproxy", "-c", "-f");
@@ -61,16 +72,17 @@ public sealed partial class GeneratedSampleTests
         NamespaceThread.Start(Host, () =>
         {
             Poll.Until(() => Send("127.0.0.1", SampleSetup.FirstServer, "/") != "closed", Poll.DefaultTimeout, () => File.ReadAllText(log));
-            differences.AddRange(setups.SelectMany(setup => Compare(setup, documented)));
+            differences.AddRange(setups.SelectMany(setup => compare(setup, documented)));
         }).Join();
-        Assert.True(differences.Count == 0, $"{differences.Count} of {setups.Count} sections differ:\n{string.Join('\n', differences)}");
+        Assert.True(differences.Count == 0, $"{differences.Count} differences:\n{string.Join('\n', differences)}");
     }
 
-    private static IEnumerable<string> Format(List<SampleSetup> setups, string address) =>
-        Common.Concat(setups.SelectMany(setup => setup.Format(address)));
+    private static IEnumerable<string> Format<T>(List<T> setups, string address)
+        where T : IGeneratedSetup => Common.Concat(setups.SelectMany(setup => setup.Format(address)));
 
     /// <summary>Removes the sections whose lines or names a program reports. Returns its output for the others.</summary>
-    private static (string Output, string Error) RemoveReported(List<SampleSetup> setups, Regex report, params string[] command)
+    private static (string Output, string Error) RemoveReported<T>(List<T> setups, Regex report, params string[] command)
+        where T : IGeneratedSetup
     {
         for (var round = 0; ; round++)
         {

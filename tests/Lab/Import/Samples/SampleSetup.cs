@@ -3,7 +3,7 @@ namespace HaActors.Lab.Tests.Import.Samples;
 /// <summary>A small section that uses one sample expression in a condition, a header, a route, a rate limit or a stick table.</summary>
 /// <param name="Carrier">The part of the request that the sample reads.</param>
 /// <param name="HasTable">True if a response depends on the earlier requests.</param>
-internal sealed record SampleSetup(int Number, string Carrier, string[] Lines, bool HasTable)
+internal sealed record SampleSetup(int Number, string Carrier, string[] Lines, bool HasTable) : IGeneratedSetup
 {
     /// <summary>The ports of the two servers, which respond with their name and the header X-Value.</summary>
     public const int FirstServer = 7001, SecondServer = 7002;
@@ -37,6 +37,8 @@ internal sealed record SampleSetup(int Number, string Carrier, string[] Lines, b
     ];
 
     private static readonly string[] TableTypes = ["ip", "ipv6", "string", "string len 64", "binary len 64", "integer"];
+
+    public static int PerSeed => 100;
 
     public int Port => 10_000 + Number;
 

@@ -7,6 +7,23 @@ public sealed class RequestHeadTests
 {
     private const string Good = "GET /path?q=1 HTTP/1.1\r\nHost: a.example:8080\r\nAccept:\t*/* \r\n\r\n";
 
+    [Theory]
+    [InlineData("http://a.example:80", false, "a.example")]
+    [InlineData("HTTPS://[::1]:443", false, "[::1]")]
+    [InlineData("http://a.example:", false, "a.example")]
+    [InlineData("http://a.example:443", false, "a.example:443")]
+    [InlineData("http://a.example:8080", false, "a.example:8080")]
+    [InlineData("http://a.example:80", true, "a.example:80")]
+    public void Default_port_is_removed_only_for_rules_that_do_not_normalize_the_host(string origin, bool normalizes, string expected)
+    {
+        var bytes = Latin1($"GET {origin}/a HTTP/1.1\r\nHost: b\r\n\r\n");
+        var head = new RequestHead { NormalizesHost = normalizes };
+
+        Assert.Equal(HeadError.None, head.Parse(bytes));
+        Assert.Equal(Latin1(expected), head.Authority(bytes));
+        Assert.Equal("/a"u8, head.Path(bytes));
+    }
+
     [Fact]
     public void Valid_request_is_parsed()
     {
