@@ -103,7 +103,7 @@ public sealed partial class DataPlane : IDisposable
         _listings = factory.Listings;
         _loops = new LoopGroup([.. Enumerable.Range(0, count).Select(factory.Create)]);
         _pools = new PoolRegistry(_loops, _caches, _stick, Certificates);
-        _frontends = new FrontendRegistry(_loops, _budget, Certificates);
+        _frontends = new FrontendRegistry(_loops, _budget, Certificates, factory.Limits);
         Certificates.Changed += RefreshCertificates;
         foreach (var loop in Loops)
         {
@@ -122,7 +122,7 @@ public sealed partial class DataPlane : IDisposable
 
     internal ChangedLists Lists => field ??= new ChangedLists(Loops, RunOnEveryLoop);
 
-    internal ClientCounters Clients => new(Loops[0].Rules.Rates, Limits);
+    internal ClientCounters Clients => new(Limits);
 
     internal WindowAllowance Http2Memory { get; }
 
@@ -310,12 +310,12 @@ public sealed partial class DataPlane : IDisposable
 
     internal bool ClearTable(ProxyQuery.ClearTable query)
     {
-        Clients.Clear(query.Sources, query.Keys);
+        Clients.Clear(query);
         if (query.Backend is not { } backend)
             return true;
         lock (_lock)
         {
-            if (query.EmptiesStickTable)
+            if (query.ClearsAll)
                 _stick.Remove(backend, text: null);
             foreach (var key in query.Keys)
                 _stick.Remove(backend, key);

@@ -13,7 +13,7 @@ using HaActors.Proxy.Tls;
 namespace HaActors.Proxy;
 
 /// <summary>The frontends of a data plane. Compiles them, and applies them and their listeners to the loops. Not thread-safe.</summary>
-internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, LiveCertificates certificates)
+internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, LiveCertificates certificates, LimitRegistry limits)
 {
     private readonly SortedDictionary<string, SharedFrontend> _frontends = new(StringComparer.Ordinal);
     private readonly SessionLimit _sessionLimit = new();
@@ -25,7 +25,7 @@ internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, L
     /// <summary>The client lists of the active configuration, and the bans.</summary>
     public ClientGuard Guard { get; private set; } = new();
 
-    public LimitRegistry Limits { get; } = new();
+    public LimitRegistry Limits => limits;
 
     public TicketKeyRing TicketKeys { get; } = new();
 
@@ -67,6 +67,7 @@ internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, L
             Guard = guard;
             _active = compiled;
             Limits.RetainFrontends(compiled.Keys);
+            Limits.Tracked.Activate(RateTableRegistry.ListTables(configuration));
         });
     }
 

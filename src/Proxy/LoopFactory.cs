@@ -30,7 +30,6 @@ namespace HaActors.Proxy;
 /// <param name="log">Null if ended sessions are not logged.</param>
 internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, SessionLog? log = null)
 {
-    private readonly RateTableRegistry _rates = new();
     private readonly UrlHistory _urls = new();
     private readonly List<EventLoop> _loops = [];
 
@@ -39,6 +38,8 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
     public ViolationLog Violations { get; init; } = new();
 
     public LiveCertificates Certificates { get; init; } = new();
+
+    public LimitRegistry Limits { get; } = new();
 
     public FaultQueue Faults { get; init; } = new();
 
@@ -61,7 +62,7 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
         loop.Layers.Add(new SharedCompressors());
         loop.Layers.Add(new RuleEnvironment(loop.Memory)
         {
-            Rates = _rates,
+            Rates = Limits.Tracked,
             GetBackend = name => loop.Backends.Get(name),
             IsNodeStopping = () => loop.Frontends.IsNodeStopping,
         });

@@ -116,21 +116,23 @@ internal static class ActionTable
             Messages,
             ParseSetVariable),
         new(
-            "track-src TABLE PERIOD [active]",
+            "track-src TABLE PERIOD [size KEYS] [active]",
             "Counts the request or connection on this node, for src-rate and src-conns; with active, src-conns counts running requests.",
             "track-src all 10s",
             [.. Requests, .. Connections],
-            call => call.Arguments is [var table, var period, .. var flags] && flags is [] or ["active"]
+            call => call.Arguments is [var table, var period, .. var words]
+                && CounterTables.SplitSize(words) is (var size, ([] or ["active"]) and var flags)
                 ? CounterTables.WithStickTable(
-                    new HttpAction.Track(table, RuleTokenizer.ParsePeriod(period), CountsAsConnection: flags is [_]))
+                    new HttpAction.Track(table, RuleTokenizer.ParsePeriod(period), CountsAsConnection: flags is [_]) { Size = size })
                 : null),
         new(
-            "track TABLE PERIOD [raw] KEY",
+            "track TABLE PERIOD [size KEYS] [raw] KEY",
             "Counts the request on this node under a text with variables, for tracked-rate.",
             "track keys 1m %[url_param(key)]",
             Requests,
-            call => call.Arguments is [var table, var period, .. var words] && KeySyntax.Parse(words, call.Kind) is { } key
-                ? CounterTables.WithStickTable(new HttpAction.TrackKey(table, RuleTokenizer.ParsePeriod(period), key))
+            call => call.Arguments is [var table, var period, .. var words] && CounterTables.SplitSize(words) is var (size, rest)
+                && KeySyntax.Parse(rest, call.Kind) is { } key
+                ? CounterTables.WithStickTable(new HttpAction.TrackKey(table, RuleTokenizer.ParsePeriod(period), key) { Size = size })
                 : null),
         new(
             "accept",

@@ -17,6 +17,12 @@ internal static class CounterTables
     /// <summary>Returns the table for the keys that one <c>track-sc</c> number counts in a stick table.</summary>
     public static string ForCounter(string stickTable, string number) => stickTable + CounterSuffix + number;
 
+    /// <summary>Splits off a leading <c>size KEYS</c>.</summary>
+    /// <exception cref="FormatException">The size is out of range.</exception>
+    public static (int? Size, string[] Others) SplitSize(string[] words) => words is ["size", var size, .. var others]
+        ? (RuleTokenizer.ParseNumber(size, LimitSettings.MinSize, LimitSettings.MaxSize), others)
+        : (null, words);
+
     public static HttpAction.Track WithStickTable(HttpAction.Track track) =>
         track.Table.EndsWith(ConnectionSuffix, StringComparison.Ordinal)
             ? track with { StickTable = track.Table[..^ConnectionSuffix.Length], IsConnectionRate = true }

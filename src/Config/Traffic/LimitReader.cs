@@ -63,7 +63,9 @@ internal static class LimitReader
 
     private static LimitSettings? Read(string name, Section section, AclReader acls, bool isHttp)
     {
-        var size = section.Find("size") is null ? DefaultTableSize : section.GetInt("size", 64, 10_000_000);
+        var size = section.Find("size") is null
+            ? LimitSettings.DefaultSize
+            : section.GetInt("size", LimitSettings.MinSize, LimitSettings.MaxSize);
         var table = section.Find("table") is null ? null : section.GetScalar("table");
         if (table is not null && !Names.IsEntryName(table.Text))
             section.Reading.Fail(table, Names.EntryRule);
@@ -83,10 +85,6 @@ internal static class LimitReader
             section.Reading.Fail(section.GetScalar("then")!, "needs a limit on src: only addresses can be banned");
         return condition is null ? limit : limit with { When = ReadCondition(section, condition, acls, limit) };
     }
-
-    // The default size of a limit's table, which is the same as the size of the tables that rate conditions in rules use.
-    private static int DefaultTableSize =>
-        new LimitSettings("", new LimitKey(StickKey.Source), default, 0, default, new LimitAction.Log()).Size;
 
     private static HttpCondition? ReadCondition(Section section, ConfigScalar text, AclReader acls, LimitSettings limit)
     {

@@ -28,14 +28,16 @@ internal sealed class OldWorkerLoad : IDisposable
 
     private readonly ControlThread _control;
     private readonly WorkerSet _workers;
+    private readonly SavedRates _rates;
     private readonly Timer _timer;
     private readonly ConcurrentQueue<LimitCountBatch> _unsent = [];
     private Task _reading = Task.CompletedTask;
     private int _polls;
     private bool _isDisposed;
 
-    public OldWorkerLoad(ControlThread control, WorkerSet workers)
+    public OldWorkerLoad(ControlThread control, WorkerSet workers, SavedRates rates)
     {
+        _rates = rates;
         _control = control;
         _workers = workers;
         _timer = new Timer(_ => control.Post(Poll));
@@ -98,6 +100,7 @@ internal sealed class OldWorkerLoad : IDisposable
     {
         if (_isDisposed)
             return;
+        _rates.Add(changes);
         // The first report is part of an upgrade, which should not wait for a worker to exit.
         if (_polls > 0)
             _workers.StopFinished();

@@ -41,7 +41,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         {
             EndedCounters = inherited?.EndedCounters,
         };
-        OldLoad = new OldWorkerLoad(control, Workers);
+        OldLoad = new OldWorkerLoad(control, Workers, Rates);
         Placement = new PlacementState(Workers);
         Listeners = new ListenerState(_options.Loops, inherited?.Listeners ?? [], logger);
         Lists = new RuntimeLists(request => Workers.Current?.Apply(request), SettingsFiles.ReadList, inherited?.Lists ?? []);
@@ -49,7 +49,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         Quic = new QuicEndpointSet(control, Workers, Configuration, _options, logger);
         Counters = new CounterState(control, Workers, Listeners, Configuration);
         Log = new LogState(_broker);
-        Shared = new SharedState(control, () => Workers.Current, Configuration);
+        Shared = new SharedState(control, () => Workers.Current, Configuration, Rates);
         foreach (var descriptor in inherited?.Descriptors ?? [])
             FileDescriptor.SetCloseOnExec(descriptor);
         if (inherited?.Standby is { } previous)
@@ -69,6 +69,8 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
     public WorkerSet Workers { get; }
 
     public OldWorkerLoad OldLoad { get; }
+
+    public SavedRates Rates { get; } = new();
 
     public PlacementState Placement { get; }
 
@@ -213,10 +215,12 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         Configuration.Replay(worker);
         if (Configuration.HasStickTables)
             Workers.CopyStickEntries(worker);
+        foreach (var accepting in Workers.All.Where(each => !each.IsRetired))
+            Rates.CopyFrom(accepting);
         OldLoad.SendTo(worker);
         Placement.Replay(worker);
         // Last, because the worker then accepts clients.
-        Listeners.Replay(worker);
+        Rates.Replay(worker, accept: () => Listeners.Replay(worker));
         // Unlike the commands, this call fails if the worker has ended meanwhile.
         Counters.Subscribe(worker);
         LogStarted(_logger, worker.Id, _sandbox);

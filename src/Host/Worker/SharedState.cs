@@ -14,12 +14,14 @@ internal sealed class SharedState
 {
     private readonly ConcurrentDictionary<IPNetwork, long> _changedBans = [];
     private readonly ConfigurationState _configuration;
+    private readonly SavedRates _rates;
     private CertificateReplacements _accepted = new([], [], []);
     private int _isBanUpdateQueued;
 
     /// <param name="current">Returns the worker, on the control thread.</param>
-    public SharedState(ControlThread control, Func<WorkerProcess?> current, ConfigurationState configuration)
+    public SharedState(ControlThread control, Func<WorkerProcess?> current, ConfigurationState configuration, SavedRates rates)
     {
+        _rates = rates;
         _configuration = configuration;
         TicketKeys.Changed += () => control.Post(() => SendTicketKeys(current()));
         Certificates.ChallengesChanged += () => control.Post(() => SendChallenges(current()));
@@ -71,6 +73,8 @@ internal sealed class SharedState
                 bans.Add(new NetworkBan(network, end));
         }
 
+        foreach (var ban in bans.Where(each => each.EndUnixMs == BanTable.Lifted))
+            _rates.ClearBanCounts(ban.Network);
         worker?.Send(new SetBans([.. bans]));
     }
 }

@@ -3,59 +3,78 @@ using System.Net;
 using System.Net.Sockets;
 using HaActors.Host.Worker.Replies;
 using HaActors.Net.Model;
+using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Limits;
+using HaActors.Proxy.Limits;
 using HaActors.Proxy.Matching;
 using HaActors.Proxy.Protocol;
 
 namespace HaActors.Host.Worker;
 
 /// <summary>The limits in the current worker. The node keeps their settings, and takes only names and numbers from the worker.</summary>
-internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> current, OldWorkerLoad old) : ILimitRegistry
+internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> current, OldWorkerLoad old, SavedRates saved)
+    : ILimitRegistry
 {
     /// <summary>Stops a worker that never ends the list of counts. It allows for three billion counts.</summary>
     public const int MaxPages = 100_000;
 
+    // Tables cannot fill up while no count changes.
+    private const long IdleSweepMilliseconds = 10_000;
+
     private static readonly TimeSpan RefusalsTimeout = TimeSpan.FromSeconds(1);
 
     private volatile Dictionary<string, ImmutableArray<LimitSettings>> _settings = [];
+    private volatile List<LimitSettings> _tracked = [];
     private ImmutableArray<LimitRefusals> _refusals = [];
+    private long _sweepAt;
 
     /// <summary>See <c>mask-addresses</c>.</summary>
     public AddressMask? Mask { get; set; }
 
-    public bool HasLimits => _settings.Any(frontend => !frontend.Value.IsEmpty);
+    public bool HasLimits => HasFrontendLimits || _tracked.Count > 0;
 
-    public void SetSettings(IEnumerable<FrontendSettings> frontends) =>
-        _settings = frontends.ToDictionary(frontend => frontend.Name, frontend => frontend.Limits);
+    private bool HasFrontendLimits => _settings.Any(frontend => !frontend.Value.IsEmpty);
+
+    /// <summary>Call it on the control thread.</summary>
+    public void SetSettings(ProxyConfiguration configuration)
+    {
+        _settings = configuration.Frontends.ToDictionary(frontend => frontend.Name, frontend => frontend.Limits);
+        _tracked = RateTableRegistry.ListTables(configuration);
+        saved.Configure(configuration, _tracked);
+    }
 
     public async Task<ImmutableArray<LimitHit>> TakeHitsAsync(int max) =>
     [
-        .. from hit in (await CallAsync(new WorkerRequest.TakeLimitHits(max))).Take(max)
+        .. from hit in (HasFrontendLimits ? await CallAsync(new WorkerRequest.TakeLimitHits(max)) : []).Take(max)
            let limit = Find(hit.Name)
            where limit is not null && IsOneClient(hit.Network, limit.Key)
            select MaskedHits.Apply(new LimitHit(hit.Name.Frontend, limit, hit.Network, hit.Source, hit.Client), Mask),
     ];
 
-    public async Task<ImmutableArray<LimitCountBatch>> TakeChangedCountsAsync() =>
-        [.. await CallAsync(new WorkerRequest.TakeChangedCounts(), ReplyChecks.CheckCounts), .. old.TakeChangedCounts()];
+    public async Task<ImmutableArray<LimitCountBatch>> TakeChangedCountsAsync()
+    {
+        var changes = HasLimits ? await control.RunAsync(TakeChanges) : [];
+        return [.. changes.Concat(old.TakeChangedCounts()).Where(batch => !batch.IsTracked)];
+    }
 
     public async IAsyncEnumerable<LimitCountBatch> ReadCountsAsync()
     {
         var request = new WorkerRequest.ReadCounts(Random.Shared.NextInt64());
         for (var pages = 0; pages < MaxPages && await CallAsync(request, ReplyChecks.CheckCounts) is { IsEmpty: false } page; pages++)
         {
-            foreach (var batch in page)
+            foreach (var batch in page.Where(each => !each.IsTracked))
                 yield return batch;
         }
     }
 
+    // A peer that has gone back to release 0.12 passes on the tracked rates of its old worker.
     public Task<bool> TryMergeCountsAsync(LimitCountBatch batch) =>
-        control.RunAsync(() => current()?.CallOr(false, new WorkerRequest.MergeCounts(batch)) ?? false);
+        control.RunAsync(() => batch.IsTracked || (current()?.CallOr(false, new WorkerRequest.MergeCounts(batch)) ?? false));
 
     public async Task<List<(string Frontend, LimitSettings Limit)>> SweepCountsAsync() =>
     [
-        .. from name in (await CallAsync(new WorkerRequest.SweepCounts())).Distinct()
-           let limit = Find(name)
+        .. from name in (await control.RunAsync(Sweep)).Distinct()
+           let limit = name.Frontend == LimitCountBatch.Tracked ? _tracked.Find(table => table.Name == name.Limit) : Find(name)
            where limit is not null
            select (name.Frontend, limit),
     ];
@@ -63,7 +82,7 @@ internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> c
     // The metrics need a reply, so a slow worker's previous numbers are repeated.
     public async Task<ImmutableArray<LimitInfo>> ReadLimitsAsync()
     {
-        if (HasLimits && !control.Silence.IsCompleted)
+        if (HasFrontendLimits && !control.Silence.IsCompleted)
         {
             var reading = control.RunAsync(() => _refusals = current()?.CallOr([], new WorkerRequest.ReadRefusals()) ?? []);
             await Task.WhenAny(reading, control.Silence, Task.Delay(RefusalsTimeout));
@@ -81,6 +100,24 @@ internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> c
     // A hit can ban its network on all nodes, so it must not be wider than the limit's key allows.
     private static bool IsOneClient(IPNetwork? network, LimitKey key) => network is not { } client
         || client.PrefixLength >= (client.BaseAddress.AddressFamily == AddressFamily.InterNetwork ? key.Length4 : key.Length6);
+
+    private ImmutableArray<LimitCountBatch> TakeChanges()
+    {
+        var changes = current()?.CallOr([], new WorkerRequest.TakeChangedCounts(), ReplyChecks.CheckCounts) ?? [];
+        saved.Add(changes);
+        if (!changes.IsEmpty)
+            _sweepAt = 0;
+        return changes;
+    }
+
+    private ImmutableArray<LimitName> Sweep()
+    {
+        if (!HasLimits || Environment.TickCount64 < _sweepAt)
+            return [];
+        _sweepAt = Environment.TickCount64 + IdleSweepMilliseconds;
+        saved.Sweep();
+        return current()?.CallOr([], new WorkerRequest.SweepCounts()) ?? [];
+    }
 
     private LimitSettings? Find(LimitName name) =>
         _settings.GetValueOrDefault(name.Frontend, []).FirstOrDefault(limit => limit.Name == name.Limit);

@@ -38,7 +38,7 @@ public sealed class WorkerProxy : IDataPlane, IListAccess
     public WorkerProxy(WorkerOptions options, ILogger logger, ProxyHandoff? inherited = null)
     {
         _proxy = new ProxyLifecycle(_control, options, inherited, logger);
-        _limits = new WorkerLimits(_control, () => Current, _proxy.OldLoad);
+        _limits = new WorkerLimits(_control, () => Current, _proxy.OldLoad, _proxy.Rates);
         _proxy.Quic.Updated += (failures, ports) =>
         {
             Guard.QuicPorts = ports;
@@ -218,8 +218,12 @@ public sealed class WorkerProxy : IDataPlane, IListAccess
         return CallAsync(all, new WorkerRequest.MergeStickEntries(all));
     }
 
-    public Task<T> AskAsync<T>(ProxyQuery<T> query) =>
-        _control.RunAsync(() => Current is null ? query.CreateFallback() : Current.Ask(query));
+    public Task<T> AskAsync<T>(ProxyQuery<T> query) => _control.RunAsync(() =>
+    {
+        if (Current is not null && query is ProxyQuery.ClearTable clear)
+            _proxy.Rates.Clear(clear);
+        return Current is null ? query.CreateFallback() : Current.Ask(query);
+    });
 
     Task<T> IListAccess.RunAsync<T>(Func<RuntimeLists, T> job) => _control.RunAsync(() => job(_proxy.Lists));
 
@@ -292,7 +296,7 @@ public sealed class WorkerProxy : IDataPlane, IListAccess
             ReplaceWorkerFor(pool);
         var previous = _proxy.Configuration.Active;
         var failures = _proxy.Configuration.Apply(next, Current);
-        _limits.SetSettings(next.Frontends);
+        _limits.SetSettings(next);
         if (!new SettingsComparer().AreEqual(Guard.Lists, next.Clients))
             Guard.ApplyLists(next.Clients);
         foreach (var backend in next.Pools.Keys)

@@ -108,7 +108,7 @@ internal sealed partial class WorkerSet(ControlThread control, Action<string> on
             OnEnded(worker, worker.Ended.Result);
     }
 
-    /// <summary>Makes the old workers stop accepting, and gives their stick tables and limit counts to the current one.</summary>
+    /// <summary>Makes the old workers stop accepting, and gives their stick tables to the current one.</summary>
     /// <returns>The workers that this call has retired.</returns>
     public List<WorkerProcess> RetireOld()
     {
@@ -117,10 +117,8 @@ internal sealed partial class WorkerSet(ControlThread control, Action<string> on
         {
             worker.Retire();
             LogRetired(logger, worker.Id);
-            if (Current is not { } current)
-                continue;
-            CopyStickEntries(worker, current);
-            CopyCounts(worker, current);
+            if (Current is { } current)
+                CopyStickEntries(worker, current);
         }
 
         return accepting;
@@ -199,16 +197,6 @@ internal sealed partial class WorkerSet(ControlThread control, Action<string> on
             var page = from.CallOr(new StickPage([], null), new WorkerRequest.ReadStickEntries(Backend: null, cursor, StickPageSize));
             to.CallOr([], new WorkerRequest.MergeStickEntries([.. page.Entries]));
             cursor = page.Next;
-        }
-    }
-
-    private static void CopyCounts(WorkerProcess from, WorkerProcess to)
-    {
-        var request = new WorkerRequest.ReadCounts(Random.Shared.NextInt64());
-        for (var pages = 0; pages < WorkerLimits.MaxPages && from.CallOr([], request) is { IsEmpty: false } page; pages++)
-        {
-            foreach (var batch in page)
-                to.CallOr(false, new WorkerRequest.MergeCounts(batch));
         }
     }
 

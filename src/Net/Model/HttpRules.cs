@@ -303,6 +303,9 @@ public abstract record HttpAction
         /// <summary>The name under which HAProxy's socket shows the table; null for its own.</summary>
         public string? StickTable { get; init; }
 
+        /// <summary>See <see cref="LimitSettings.Size"/>; null if the rule has none.</summary>
+        public int? Size { get; init; }
+
         /// <summary>True if HAProxy's socket shows the rate as one of connections, although a request rule counts it.</summary>
         public bool IsConnectionRate { get; init; }
     }
@@ -313,6 +316,9 @@ public abstract record HttpAction
     {
         /// <inheritdoc cref="Track.StickTable"/>
         public string? StickTable { get; init; }
+
+        /// <summary>See <see cref="LimitSettings.Size"/>; null if the rule has none.</summary>
+        public int? Size { get; init; }
     }
 
     /// <summary>Responds with an error page.</summary>

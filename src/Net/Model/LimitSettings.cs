@@ -13,13 +13,14 @@ public sealed record LimitSettings(string Name, LimitKey Key, LimitCount Count, 
     /// <summary>The maximum number of limits per frontend, without those of sites. A session tracks them in a 32-bit mask.</summary>
     public const int MaxPerFrontend = 32;
 
+    /// <summary>The default and the range of <see cref="Size"/>, also for the tables that rules track.</summary>
+    public const int DefaultSize = 65536, MinSize = 64, MaxSize = 10_000_000;
+
     /// <summary>The longest period of a rate, in limits and in rules.</summary>
     public static readonly TimeSpan MaxPeriod = TimeSpan.FromHours(24);
 
-    /// <summary>
-    /// The maximum number of tracked sources, 64-10000000, at 70 bytes each. When the table is full, the least active sources are evicted.
-    /// </summary>
-    public int Size { get; init; } = 65536;
+    /// <summary>The number of sources that the table holds. When it is full, the least active sources are evicted.</summary>
+    public int Size { get; init; } = DefaultSize;
 
     /// <summary>The name under which HAProxy's socket shows its counts; null for the name of the frontend.</summary>
     public string? Table { get; init; }
@@ -41,9 +42,6 @@ public sealed record LimitSettings(string Name, LimitKey Key, LimitCount Count, 
 
     /// <summary>The action as written in the configuration.</summary>
     public string ThenText { get; init; } = "";
-
-    /// <summary>Seconds until a source's count has fully expired.</summary>
-    public int RetryAfter => Math.Max(1, (int)Math.Ceiling(Period.TotalSeconds));
 
     /// <summary>Whether the limit requires mode http.</summary>
     public bool NeedsHttp => Count is LimitCount.Requests or LimitCount.Errors || Key.On != StickKey.Source || Then is LimitAction.Deny;

@@ -41,9 +41,9 @@ public abstract record ProxyQuery
 
     /// <summary>Deletes the rates and the stick entries of some keys. The reply is true.</summary>
     /// <param name="Backend">The owner of the stick table, or null.</param>
-    /// <param name="EmptiesStickTable">True to delete the stick entries of all other keys too.</param>
+    /// <param name="ClearsAll">True to delete those of all other keys too.</param>
     public sealed record ClearTable(
-        ImmutableArray<CounterSource> Sources, string? Backend, ImmutableArray<string> Keys, bool EmptiesStickTable) : ProxyQuery<bool>
+        ImmutableArray<CounterSource> Sources, string? Backend, ImmutableArray<string> Keys, bool ClearsAll) : ProxyQuery<bool>
     {
         public override bool CreateFallback() => false;
     }

@@ -9,7 +9,7 @@ using HaActors.Proxy.Rules;
 
 namespace HaActors.Proxy.Frontends;
 
-/// <summary>Applies a frontend's limits on one loop. Allocates nothing. May be created on any thread.</summary>
+/// <summary>Applies a frontend's limits on one loop. May be created on any thread.</summary>
 internal sealed class ClientLimits
 {
     public static readonly ClientLimits None = new(new ClientGuard(), [], isHttp: false, loop: null!);
@@ -60,7 +60,7 @@ internal sealed class ClientLimits
                 trace.Count(limit);
             else if (limit.Settings.Count == LimitCount.Connections)
                 limit.Table.Count(source, now, 1);
-            else if (limit.Settings.Count == LimitCount.OpenConnections && limit.Table.TryAddConnection(source))
+            else if (limit.Settings.Count == LimitCount.OpenConnections && limit.Table.Connections!.TryAdd(source.Number))
                 entered |= 1u << i;
             if (!decision.Blocks && limit.IsExceeded(source, now, session.Trace) && !Guard.IsAllowed(client.AddressBytes))
                 decision = limit.Refuse(source, now, session);
@@ -75,7 +75,7 @@ internal sealed class ClientLimits
         for (var i = 0; entered != 0; i++, entered >>= 1)
         {
             if ((entered & 1) != 0)
-                tables[i].RemoveConnection(LimitSource.FromAddress(client.AddressBytes, tables[i].Settings.Key));
+                tables[i].Connections!.Remove(LimitSource.FromAddress(client.AddressBytes, tables[i].Settings.Key).Number);
         }
     }
 
@@ -154,20 +154,11 @@ internal sealed class ClientLimits
         var now = session.Connection.Loop.Now;
         var isCounted = limit.Settings.Count == LimitCount.Requests && session.Trace is null;
         // A refund would come too late for the peers, and would leave the time of the request in the count.
-        if (isCounted && limit.Settings.CountsOnlyAdmitted && (decision.Blocks || WouldRefuse(limit, source, session)))
-        {
-            if (!decision.Blocks)
-                decision = limit.Refuse(source, now, session);
-            return;
-        }
-
-        if (isCounted)
-        {
-            limit.Table.Count(source, now, 1);
-            request.State?.OnCounted(limit.Table, source);
-        }
-
-        if (!decision.Blocks && limit.IsExceeded(source, now, session.Trace) && !IsAllowed(session.Source))
+        var isRefused = isCounted && limit.Settings.CountsOnlyAdmitted && (decision.Blocks || WouldRefuse(limit, source, session));
+        request.State?.OnChecked(limit.Table, source, isCounted && !isRefused);
+        var isExceeded = isRefused
+            || (isCounted ? limit.Table.Count(source, now, 1) > limit.Settings.Max : limit.IsExceeded(source, now, session.Trace));
+        if (isExceeded && !decision.Blocks && !IsAllowed(session.Source))
             decision = limit.Refuse(source, now, session);
     }
 
@@ -221,7 +212,9 @@ internal sealed class ClientLimits
         {
             var trace = client.Trace;
             trace?.Add("limit", $"{Settings.Name}: over {Settings.Text}, then {Settings.ThenText}");
-            return new(Settings.Then, ShouldLog: trace is null && Table.RecordRefusal(source, now, client.Source), Settings.RetryAfter);
+            // For a request, LimitStage adds the waits of all its limits.
+            var wait = IsForConnections ? Table.GetWait(source, now) : 0;
+            return new(Settings.Then, ShouldLog: trace is null && Table.RecordRefusal(source, now, client.Source), Math.Max(wait, 1));
         }
     }
 }

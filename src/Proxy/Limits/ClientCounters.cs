@@ -1,75 +1,75 @@
 using System.Collections.Immutable;
-using System.Net;
+using System.Text;
+using HaActors.Net.Common;
+using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Limits;
+using HaActors.Proxy.Matching;
 
 namespace HaActors.Proxy.Limits;
 
-/// <summary>Reads and clears the rates of clients for an operator. The loops continue to count meanwhile.</summary>
-internal sealed class ClientCounters(RateTableRegistry tracked, LimitRegistry limits)
+/// <summary>
+/// Reads and clears the rates of clients for an operator, who names a client by its address, its text or the listed hash of that. The loops
+/// continue to count meanwhile.
+/// </summary>
+internal sealed class ClientCounters(LimitRegistry limits)
 {
-    private readonly KeyCounters _keys = new(tracked, limits);
-
-    /// <param name="key">An address or a text, or null for all clients.</param>
+    /// <param name="key">Null for all clients.</param>
     public ImmutableArray<ClientCount> Read(ImmutableArray<CounterSource> sources, string? key)
     {
         var now = Environment.TickCount64;
-        var wanted = key is null ? null : ParseAll([key]);
         return
         [
-            .. sources.SelectMany((source, i) => source.HasHashes ? _keys.Read(source, i, key, now) : ReadAddresses(source, i))
-                .Where(count => count.Rate + count.Open > 0),
+            .. from source in sources.Index()
+               let table = Find(source.Item)
+               where table is not null
+               from number in key is null ? table.Rates.ListKeys() : Parse(key, table.Key)
+               let rate = table.Rates.Get(number ^ table.Site, now)
+               let open = table.Rates.Connections?.GetCount(number) ?? 0
+               where rate + open > 0
+               let left = table.Rates.GetTimeLeft(number ^ table.Site, now)
+               select new ClientCount(source.Index, Format(number, table.Key, key), rate, open, left),
         ];
-
-        IEnumerable<ClientCount> ReadAddresses(CounterSource source, int position) =>
-            FindLimit(source) is { } limit ? ReadLimit(limit, position) : ReadTracked(source, position);
-
-        IEnumerable<ClientCount> ReadLimit(LimitTable limit, int position)
-        {
-            var by = limit.Settings.Key;
-            var last = limit.ListLastCounts(now);
-            var clients = wanted?.Select(address => LimitSource.FromAddress(address.GetAddressBytes(), by).Number) ?? last.Keys;
-            return clients.Select(client => new ClientCount(
-                position,
-                Networks.Format(Networks.FromUInt128(client, by.Length4, by.Length6)),
-                limit.GetCount(new LimitSource(client, 0), now),
-                Open: 0,
-                limit.GetLifetime(last, client, now)));
-        }
-
-        IEnumerable<ClientCount> ReadTracked(CounterSource source, int position)
-        {
-            if (source.Frontend is not null)
-                return [];
-            var (rates, open) = (tracked.GetRates(source.Name, source.Period), tracked.GetConnectionCounts(source.Name));
-            return from address in wanted ?? rates.ListClients()
-                   let bytes = address.GetAddressBytes()
-                   select new ClientCount(
-                       position, $"{address}", rates.GetRate(bytes, now), open.GetCount(bytes), rates.GetLifetime(bytes, now));
-        }
     }
 
     /// <summary>Sets the rates of clients to zero. Their open connections still count.</summary>
-    public void Clear(ImmutableArray<CounterSource> sources, ImmutableArray<string> keys)
+    public void Clear(ProxyQuery.ClearTable query)
     {
-        var addresses = ParseAll(keys).ConvertAll(address => address.GetAddressBytes());
-        foreach (var source in sources)
+        var now = Environment.TickCount64;
+        foreach (var table in query.Sources.Select(Find).OfType<Table>())
         {
-            if (source.HasHashes)
-                _keys.Clear(source, keys);
-            else if (FindLimit(source) is { } limit)
-                addresses.ForEach(each => limit.ClearRate(LimitSource.FromAddress(each, limit.Settings.Key), Environment.TickCount64));
-            else if (source.Frontend is null)
-                addresses.ForEach(each => tracked.GetRates(source.Name, source.Period).Clear(each));
+            if (query.ClearsAll)
+                table.Rates.Clear(key: null, now);
+            foreach (var number in query.Keys.SelectMany(key => Parse(key, table.Key)))
+                table.Rates.Clear(number ^ table.Site, now);
         }
     }
 
-    // A table of HAProxy's type ipv6 has IPv4 clients in their mapped form.
-    private static List<IPAddress> ParseAll(IEnumerable<string> keys) =>
-    [
-        .. keys.Select(key => Networks.ParseListEntry(key)?.BaseAddress).OfType<IPAddress>()
-            .Select(address => address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address),
-    ];
+    private static string Format(UInt128 number, LimitKey by, string? text) => by.On == StickKey.Source
+        ? Networks.Format(Networks.FromUInt128(number, by.Length4, by.Length6))
+        : text ?? $"{new KeyHash(number, 0)}";
 
-    private LimitTable? FindLimit(CounterSource source) => source.Frontend is null ? null : limits.Find(source.Frontend, source.Name);
+    private static IEnumerable<UInt128> Parse(string key, LimitKey by)
+    {
+        if (by.On == StickKey.Source)
+            return Networks.ParseListEntry(key) is { } net ? [LimitSource.FromAddress(net.BaseAddress.GetAddressBytes(), by).Number] : [];
+        if (KeyHash.TryParse(key) is { } hash)
+            return [hash.Number];
+        var text = Encoding.UTF8.GetBytes(key);
+        var asWritten = Hash(text);
+        var asCredentials = Hash(AuthorizationKey.Normalize(text));
+        return asWritten == asCredentials ? [asWritten] : [asWritten, asCredentials];
+
+        UInt128 Hash(ReadOnlySpan<byte> value) => by.On == StickKey.Text ? KeyHash.Of(value).Number : LimitSource.FromValue(value).Number;
+    }
+
+    private Table? Find(CounterSource source)
+    {
+        if (source.Frontend is not null)
+            return limits.Find(source.Frontend, source.Name) is { } limit ? new Table(limit.Rates, limit.Settings.Key, limit.Site) : null;
+        var key = RateTableRegistry.Describe(source.Name, source.Period, source.HasHashes).Key;
+        return new Table(limits.Tracked.GetRates(source.Name, source.Period, source.HasHashes), key, 0);
+    }
+
+    private sealed record Table(RateTable Rates, LimitKey Key, UInt128 Site);
 }

@@ -10,7 +10,7 @@ public sealed class LimitRegistry
 {
     private const int PrefixBytes = 8;
 
-    // The sites that share counters get the room of at most this many limits, which is 18 MB by default.
+    // The sites that share counters get the room of at most this many limits.
     private const int MaxSharedSizes = 4;
 
     private readonly Lock _lock = new();
@@ -19,6 +19,8 @@ public sealed class LimitRegistry
 
     // By frontend, the tables that own counters: its own limits, and one for each group of sites that count alike.
     private readonly Dictionary<string, ImmutableArray<LimitTable>> _counting = [];
+
+    internal RateTableRegistry Tracked { get; } = new();
 
     public bool HasLimits
     {
@@ -45,33 +47,32 @@ public sealed class LimitRegistry
         }
     }
 
-    public IEnumerable<LimitCountBatch> TakeChangedCounts() => GetTables().SelectMany(table => table.Counters.TakeChanges(GetNowMs));
+    /// <summary>Includes the counts of tracked tables.</summary>
+    public IEnumerable<LimitCountBatch> TakeChangedCounts() => GetTables()
+        .SelectMany(table => table.Connections?.TakeChanges(GetNowMs()) ?? table.Rates.TakeChanges(GetNowMs))
+        .Concat(Tracked.Active.SelectMany(rates => rates.TakeChanges(GetNowMs)));
 
-    public IEnumerable<LimitCountBatch> ReadCounts() => GetTables().SelectMany(table => table.Counters.ReadAll(GetNowMs));
+    /// <inheritdoc cref="TakeChangedCounts"/>
+    public IEnumerable<LimitCountBatch> ReadCounts() =>
+        GetTables().Select(table => table.Rates).Concat(Tracked.Active).SelectMany(rates => rates.ReadAll(GetNowMs));
 
     public bool TryMergeCounts(LimitCountBatch batch)
     {
-        ImmutableArray<LimitTable> tables;
+        IEnumerable<RateTable> tables;
         lock (_lock)
-            tables = _counting.GetValueOrDefault(batch.Frontend, []);
+            tables = batch.IsTracked ? Tracked.Active : _counting.GetValueOrDefault(batch.Frontend, []).Select(table => table.Rates);
 
-        var counters = tables.FirstOrDefault(table => table.Settings.Name == batch.Limit && table.Counters.Rule == batch.Rule)?.Counters;
-        counters?.Merge(batch, GetNowMs());
-        return counters is not null;
+        var rates = tables.FirstOrDefault(table => table.Name == batch.Limit && table.Rule == batch.Rule);
+        rates?.Merge(batch, GetNowMs());
+        return rates is not null;
     }
 
-    public List<(string Frontend, LimitSettings Limit)> SweepCounts()
-    {
-        var full = new List<(string, LimitSettings)>();
-        foreach (var table in GetTables())
-        {
-            table.Counters.RemoveExpired(GetNowMs());
-            if (table.Counters.TakeOverflowCount() > 0)
-                full.Add((table.Frontend, FindUser(table).Settings));
-        }
-
-        return full;
-    }
+    /// <summary>Frees expired counts, and returns the limits and tracked tables that are full.</summary>
+    public List<(string Frontend, string Limit)> SweepCounts() =>
+    [
+        .. GetTables().Where(table => table.Rates.Sweep(GetNowMs())).Select(table => (table.Frontend, FindUser(table).Settings.Name)),
+        .. Tracked.Active.Where(rates => rates.Sweep(GetNowMs())).Select(rates => (rates.Frontend, rates.Name)),
+    ];
 
     public ImmutableArray<LimitInfo> ReadLimits()
     {
@@ -94,7 +95,7 @@ public sealed class LimitRegistry
             {
                 var source = LimitSource.FromAddress(network.BaseAddress.GetAddressBytes(), table.Settings.Key);
                 if (NetworkOf(source, table.Settings.Key) == network)
-                    table.ClearRate(source, GetNowMs());
+                    table.Rates.Clear(source.Number ^ table.Site, GetNowMs());
             }
         }
     }
@@ -138,12 +139,15 @@ public sealed class LimitRegistry
             var shared = limits.Where(limit => limit.IsOfSite).GroupBy(SharedNameOf).ToDictionary(sites => sites.Key, CreateShared);
             ImmutableArray<LimitTable> tables =
                 [.. limits.Select(limit => Create(limit, limit.IsOfSite ? shared[SharedNameOf(limit)] : null))];
+            ImmutableArray<LimitTable> counting = [.. tables.Where(table => !table.Settings.IsOfSite), .. shared.Values];
             activate = () =>
             {
+                foreach (var table in counting)
+                    table.Rates.Resize(table.Settings.Size, GetNowMs());
                 lock (_lock)
                 {
                     _limits[frontend] = tables;
-                    _counting[frontend] = [.. tables.Where(table => !table.Settings.IsOfSite), .. shared.Values];
+                    _counting[frontend] = counting;
                 }
             };
             return tables;
@@ -159,9 +163,9 @@ public sealed class LimitRegistry
         }
     }
 
-    // No configured limit has such a name.
+    // No configured limit has such a name. A limit with its own table name can be cleared alone, so it shares nothing with others.
     private static string SharedNameOf(LimitSettings limit) =>
-        $"sites {limit.Period.Ticks} {limit.Key.On} {limit.Key.Name} {limit.Key.Length4} {limit.Key.Length6}{limit.Origin}";
+        $"sites {limit.Period.Ticks} {limit.Key.On} {limit.Key.Name} {limit.Key.Length4} {limit.Key.Length6}{limit.Origin}{limit.Table}";
 
     // The clock of the event loops.
     private static long GetNowMs() => Environment.TickCount64;
@@ -170,7 +174,7 @@ public sealed class LimitRegistry
     private LimitTable FindUser(LimitTable table)
     {
         lock (_lock)
-            return _limits.GetValueOrDefault(table.Frontend, []).FirstOrDefault(each => each.Counters == table.Counters, table);
+            return _limits.GetValueOrDefault(table.Frontend, []).FirstOrDefault(each => each.Rates == table.Rates, table);
     }
 
     private LimitTable[] GetTables()

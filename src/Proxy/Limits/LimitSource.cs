@@ -29,12 +29,24 @@ internal readonly record struct LimitSource(UInt128 Number, ulong Start)
         source = default;
         if (!key.TryRead(head, bytes, out var value))
             return false;
+        if (!key.IsAuthorization)
+        {
+            source = FromValue(value);
+            return true;
+        }
+
+        Span<byte> copy = stackalloc byte[value.Length];
+        value.CopyTo(copy);
+        source = FromValue(AuthorizationKey.Normalize(copy));
+        return true;
+    }
+
+    public static LimitSource FromValue(ReadOnlySpan<byte> value)
+    {
         Span<byte> start = stackalloc byte[8];
         start.Clear();
         value[..Math.Min(value.Length, start.Length)].CopyTo(start);
-        source =
-            new LimitSource(
-                new UInt128(StableHash.Compute(value), StableHash.Compute(value, seed: 1)), BinaryPrimitives.ReadUInt64BigEndian(start));
-        return true;
+        return new LimitSource(
+            new UInt128(StableHash.Compute(value), StableHash.Compute(value, seed: 1)), BinaryPrimitives.ReadUInt64BigEndian(start));
     }
 }

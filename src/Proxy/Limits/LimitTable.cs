@@ -6,9 +6,7 @@ using HaActors.Proxy.Matching;
 
 namespace HaActors.Proxy.Limits;
 
-/// <summary>
-/// Counts each client's usage of one limit, across all loops. The table has a fixed size; counting is lock-free and allocation-free.
-/// </summary>
+/// <summary>Counts each client's usage of one limit, across all loops.</summary>
 internal sealed class LimitTable
 {
     private const int ReportSlots = 1024;
@@ -24,12 +22,7 @@ internal sealed class LimitTable
     // the limit again after its ban must be banned again.
     private const long BanReportInterval = 1000;
 
-    // The clients that have already been reported. In each entry, the upper 32 bits identify the client and the lower 32 bits the report
-    // interval.
-    private readonly long[] _reported;
-
-    // Distinguishes the clients of this site in counters that several sites share. It is the same on all nodes.
-    private readonly UInt128 _site;
+    private readonly LimitTable? _shared;
     private readonly long _reportInterval;
     private readonly LimitHitQueue _hitQueue;
     private long _refused;
@@ -41,10 +34,13 @@ internal sealed class LimitTable
         (Frontend, Settings, _hitQueue) = (frontend, settings, hitQueue);
         Key = new RequestKey(settings.Key.On, settings.Key.Name);
         _refused = former?.Refused ?? 0;
-        _reported = shared?._reported ?? new long[ReportSlots];
-        Counters = shared?.Counters ?? CreateCounters(former is { Settings.IsOfSite: false } ? former : null);
+        _shared = shared;
+        var kept = shared ?? (former?.KeepsCountsFor(settings) == true ? former : null);
+        Rates = kept?.Rates ?? new RateTable(frontend, settings);
+        if (settings.Count == LimitCount.OpenConnections)
+            Connections = kept?.Connections ?? new ConnectionLeases(Rates);
         if (shared is not null && Encoding.UTF8.GetBytes(settings.Name) is var name)
-            _site = new UInt128(StableHash.Compute(name), StableHash.Compute(name, seed: 1));
+            Site = new UInt128(StableHash.Compute(name), StableHash.Compute(name, seed: 1));
         _reportInterval = settings.Then is LimitAction.Ban ? BanReportInterval
             : settings.Count == LimitCount.OpenConnections ? ConnectionReportInterval
             : Math.Max((long)settings.Period.TotalMilliseconds, MinReportInterval);
@@ -55,7 +51,13 @@ internal sealed class LimitTable
     public LimitSettings Settings { get; }
 
     /// <summary>The counts per client. They survive a reload unless the reload changes what the limit counts.</summary>
-    public LimitCounters Counters { get; }
+    public RateTable Rates { get; }
+
+    /// <summary>Null unless the limit counts open connections.</summary>
+    public ConnectionLeases? Connections { get; }
+
+    /// <summary>Distinguishes the clients of this site in <see cref="Rates"/> that several sites share. The same on all nodes.</summary>
+    public UInt128 Site { get; }
 
     /// <summary>Reads the key of clients that are identified by a header or cookie.</summary>
     public RequestKey Key { get; }
@@ -63,29 +65,27 @@ internal sealed class LimitTable
     /// <summary>Connections and requests that exceeded the limit.</summary>
     public long Refused => Volatile.Read(ref _refused);
 
-    /// <summary>Counts an open connection. Returns false if there is no free slot.</summary>
-    public bool TryAddConnection(in LimitSource source) => Counters.TryAddConnection(source.Number);
-
-    /// <summary>Removes a connection that <see cref="TryAddConnection"/> has counted.</summary>
-    public void RemoveConnection(in LimitSource source) => Counters.RemoveConnection(source.Number);
+    // The clients that have already been reported. In each entry, the upper 32 bits identify the client and the lower 32 bits the report
+    // interval.
+    private long[] Reported => _shared?.Reported ?? (field ??= new long[ReportSlots]);
 
     /// <param name="now">Loop time in milliseconds.</param>
-    public void Count(in LimitSource source, long now, long amount) => Counters.Add(source.Number ^ _site, now, amount);
+    /// <returns>The source's new count.</returns>
+    public long Count(in LimitSource source, long now, long amount) => Rates.Add(source.Number ^ Site, now, amount, Settings.Max);
 
     /// <summary>Takes back one request that was counted at this loop time.</summary>
-    public void Refund(in LimitSource source, long countedAt) => Counters.Refund(source.Number ^ _site, countedAt);
-
-    public void ClearRate(in LimitSource source, long now) => Counters.ClearRate(source.Number ^ _site, now);
+    public void Refund(in LimitSource source, long countedAt) => Rates.Refund(source.Number ^ Site, countedAt);
 
     /// <summary>The source's count, summed over all nodes.</summary>
-    public long GetCount(in LimitSource source, long now) => Counters.GetClusterTotal(source.Number ^ _site, now);
+    public long GetCount(in LimitSource source, long now) =>
+        Rates.Get(source.Number ^ Site, now) + (Connections?.GetCount(source.Number) ?? 0);
 
-    /// <summary>Returns the time of each source's last count. Empty for a site, whose sources are mixed with other sites'.</summary>
-    public Dictionary<UInt128, long> ListLastCounts(long now) => Settings.IsOfSite ? [] : Counters.ListLastCounts(now);
-
-    /// <summary>Returns the milliseconds until a source's rate is zero, or the whole period if its last count is not listed.</summary>
-    public long GetLifetime(Dictionary<UInt128, long> lastCounts, UInt128 source, long now) =>
-        Math.Max(0, lastCounts.GetValueOrDefault(source, now) + (long)Settings.Period.TotalMilliseconds - now);
+    /// <summary>Returns the seconds until the limit admits the source's next request or connection.</summary>
+    public int GetWait(in LimitSource source, long now)
+    {
+        var next = Settings.Count is LimitCount.Requests or LimitCount.Connections ? 1 : 0;
+        return Connections is null ? Rates.GetSecondsUntil(source.Number ^ Site, now, Settings.Max - next) : 0;
+    }
 
     /// <summary>True if the source exceeds the limit, summed over all nodes.</summary>
     /// <param name="uncounted">An amount to add to the counted one.</param>
@@ -96,8 +96,8 @@ internal sealed class LimitTable
     public bool RecordRefusal(in LimitSource source, long now, in SocketName client = default)
     {
         Interlocked.Increment(ref _refused);
-        var key = Counters.KeyOf(source.Number ^ _site);
-        ref var reported = ref _reported[key % ReportSlots];
+        var key = Rates.Hash(source.Number ^ Site);
+        ref var reported = ref Reported[key % ReportSlots];
         var mark = (long)((key & 0xFFFFFFFF00000000) | (uint)(now / _reportInterval));
         // Another loop may refuse the same source concurrently. Only one of them reports it.
         if (Volatile.Read(ref reported) is var before
@@ -112,16 +112,6 @@ internal sealed class LimitTable
         return false;
     }
 
-    private LimitCounters CreateCounters(LimitTable? former)
-    {
-        if (former is not null && former.CountsSameThingAs(Settings))
-            return former.Counters;
-        var counters = new LimitCounters(Frontend, Settings);
-        if (former?.Counters.Rule == counters.Rule)
-            counters.CopyFrom(former.Counters, Environment.TickCount64);
-        return counters;
-    }
-
-    private bool CountsSameThingAs(LimitSettings settings) =>
-        (settings.Key, settings.Count, settings.Period, settings.Size) == (Settings.Key, Settings.Count, Settings.Period, Settings.Size);
+    private bool KeepsCountsFor(LimitSettings next) =>
+        !Settings.IsOfSite && Rates.Rule == RateTable.FormatRule(next) && (Connections is null || Settings.Size == next.Size);
 }

@@ -1,4 +1,4 @@
-using HaActors.Net.Common;
+using HaActors.Net.Model;
 
 namespace HaActors.Proxy.Limits;
 
@@ -7,26 +7,18 @@ namespace HaActors.Proxy.Limits;
 /// client is not counted if its bucket is full.
 /// </summary>
 /// <param name="clients">The capacity; each client takes 8 bytes.</param>
-internal sealed class OpenConnections(int clients = RateTable.DefaultCapacity)
+internal sealed class OpenConnections(int clients = LimitSettings.DefaultSize)
 {
     private const int Ways = 8;
 
     private readonly ulong _seed = (ulong)Random.Shared.NextInt64();     // random, so attackers cannot choose colliding addresses
     // The upper 32 bits of a cell identify the client, and the lower 32 hold its count. A count of 0 marks a free slot.
-    private readonly long[] _cells = new long[(clients + Ways - 1) / Ways * Ways];
+    private readonly long[] _cells = new long[SlotsFor(clients)];
 
-    public int Slots => _cells.Length;
+    public static int SlotsFor(int clients) => (clients + Ways - 1) / Ways * Ways;
 
     /// <summary>Counts a connection. Returns false if there is no free slot.</summary>
-    public bool TryIncrement(ReadOnlySpan<byte> address) => TryIncrement(StableHash.Compute(address, _seed));
-
-    /// <summary>Removes a connection that <see cref="TryIncrement(ReadOnlySpan{byte})"/> has counted.</summary>
-    public void Decrement(ReadOnlySpan<byte> address) => Decrement(StableHash.Compute(address, _seed));
-
-    public long GetCount(ReadOnlySpan<byte> address) => GetCount(StableHash.Compute(address, _seed));
-
-    /// <param name="key">A hash of the client that attackers cannot predict.</param>
-    public bool TryIncrement(ulong key)
+    public bool TryIncrement(UInt128 key)
     {
         var (first, tag) = BucketOf(key);
         while (true)
@@ -46,27 +38,31 @@ internal sealed class OpenConnections(int clients = RateTable.DefaultCapacity)
         }
     }
 
-    public void Decrement(ulong key)
+    public void Decrement(UInt128 key)
     {
         var (first, tag) = BucketOf(key);
         if (Find(first, tag) is >= 0 and var at)
             Interlocked.Decrement(ref _cells[at]);
     }
 
-    public long GetCount(ulong key)
+    public long GetCount(UInt128 key)
     {
         var (first, tag) = BucketOf(key);
         return Find(first, tag) is >= 0 and var at ? (uint)Volatile.Read(ref _cells[at]) : 0;
     }
 
     /// <summary>The slot of a client with open connections; -1 if it has none.</summary>
-    public int SlotOf(ulong key)
+    public int SlotOf(UInt128 key)
     {
         var (first, tag) = BucketOf(key);
         return Find(first, tag);
     }
 
-    private (int First, long Mark) BucketOf(ulong key) => ((int)(key % (ulong)(_cells.Length / Ways)) * Ways, (long)(key >> 33));
+    private (int First, long Mark) BucketOf(UInt128 key)
+    {
+        var hash = KeyIndex.Hash(key, _seed);
+        return ((int)(hash % (ulong)(_cells.Length / Ways)) * Ways, (long)(hash >> 33));
+    }
 
     private int Find(int first, long tag)
     {

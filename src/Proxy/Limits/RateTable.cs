@@ -1,150 +1,166 @@
-using HaActors.Net.Common;
+using HaActors.Net.Model;
+using HaActors.Net.Traffic.Limits;
 
 namespace HaActors.Proxy.Limits;
 
 /// <summary>
-/// Counts each client's requests, or any other amount, per period across all loops (HAProxy <c>stick-table … store http_req_rate</c>).
-/// Lock-free and allocation-free. If there are too many clients, the least active are evicted.
+/// The rates of one limit or one tracked table by key, as this worker, earlier workers and peers have counted them. All loops share it. It
+/// allocates only to grow, and forgets no rate until it has more keys than its size. Times are loop time in milliseconds. Thread-safe.
 /// </summary>
-/// <param name="period">1 s-24 h.</param>
-/// <param name="clients">The capacity; each client takes 44 bytes.</param>
-internal sealed partial class RateTable(TimeSpan period, int clients = RateTable.DefaultCapacity)
+/// <remarks>A rate stays valid for its period even if the worker that counted it ends, so every table passes on all that it has.</remarks>
+internal sealed partial class RateTable
 {
-    /// <summary>The number of clients that rules can track.</summary>
-    public const int DefaultCapacity = 65536;
+    // A shard is locked while it is swept, which takes about 0.1 ms at this size.
+    private const int KeysPerShard = 8192;
 
-    private const int Ways = 4;
+    private const long SweepInterval = 10_000;
+    private const long MinSweepInterval = 1000;
 
-    // The low bits of a count hold the amount (up to 1 TB). The remaining bits hold the number of the time window, which wraps after 194
-    // days at the earliest.
-    private const int AmountBits = 40;
-    private const long AmountMask = (1L << AmountBits) - 1;
+    private readonly ulong _seed = (ulong)Random.Shared.NextInt64();
+    private readonly RateOrigins _origins;
+    private readonly bool _isLeased;
+    private volatile RateShard[] _shards;
+    private long _sweptAt = -SweepInterval;
+    private bool _wasFull;
+    private bool _hasOverflowed;
 
-    private readonly long _period = (long)period.TotalMilliseconds;
-    private readonly ulong _seed = (ulong)Random.Shared.NextInt64();     // random, so attackers cannot choose colliding addresses
-    private readonly ulong[] _keys = new ulong[RoundUp(clients)];
-    private readonly long[] _counts = new long[2 * RoundUp(clients)];    // two per slot, for the even and the odd window
-    private readonly int[] _phases = new int[RoundUp(clients)];          // added to the time, to align a slot's windows
-
-    /// <summary>Counts a request.</summary>
-    /// <param name="now">Loop time in milliseconds.</param>
-    public void Count(ReadOnlySpan<byte> address, long now)
+    /// <param name="frontend">That of the limit, or <see cref="LimitCountBatch.Tracked"/>.</param>
+    public RateTable(string frontend, LimitSettings settings)
     {
-        var key = StableHash.Compute(address, _seed);
-        if (Count(key, now, 1) == 1)
-            Remember(key, address);
+        Frontend = frontend;
+        Name = settings.Name;
+        Rule = FormatRule(settings);
+        Size = settings.Size;
+        _isLeased = settings.Count == LimitCount.OpenConnections;
+        var period = _isLeased ? ConnectionLeases.Lease : (long)settings.Period.TotalMilliseconds;
+        Window = new RateWindow(period, Decays: frontend == LimitCountBatch.Tracked);
+        _origins = new RateOrigins(Window.Lifetime);
+        _shards = CreateShards();
     }
 
-    /// <summary>Returns the number of requests in the last period.</summary>
-    public long GetRate(ReadOnlySpan<byte> address, long now) => GetRate(StableHash.Compute(address, _seed), now);
+    public string Frontend { get; }
 
-    /// <param name="key">A nonzero hash of the client that attackers cannot predict.</param>
-    /// <returns>The total of the current window, including this amount.</returns>
-    public long Count(ulong key, long now, long amount)
+    public string Name { get; }
+
+    /// <summary>See <see cref="LimitCountBatch.Rule"/>.</summary>
+    public string Rule { get; }
+
+    public int Size { get; private set; }
+
+    public RateWindow Window { get; }
+
+    /// <summary>The open connections of a tracked table, or null. Their clients keep their keys.</summary>
+    public OpenConnections? Connections { get; init; }
+
+    /// <summary>The keys of other workers get as much room again, so that a cluster fills the table no sooner than each node.</summary>
+    public int CapacityFactor => _origins.HasOthers ? 2 : 1;
+
+    private bool IsAtCapacity => _shards.Sum(shard => shard.Count) >= Size * CapacityFactor;
+
+    public static string FormatRule(LimitSettings limit) =>
+        $"{(int)limit.Count} {(int)limit.Key.On} {limit.Key.Name} {limit.Key.Length4} {limit.Key.Length6} {limit.Period.Ticks}";
+
+    public ulong Hash(UInt128 key) => KeyIndex.Hash(key, _seed);
+
+    /// <summary>Counts an amount, and returns the key's new rate.</summary>
+    /// <param name="max">The limit, which determines how exactly the time is kept. Not used by a tracked table.</param>
+    public long Add(UInt128 key, long now, long amount = 1, long max = 0)
     {
-        var slot = FindOrEvict(key, now);
+        var shard = ShardOf(key);
+        lock (shard.Lock)
+            return shard.Add(key, now, amount, max);
+    }
 
-        // As in HAProxy, the windows of a new or idle client start with its next request. With windows that follow the clock, a burst near
-        // the end of one would start to decay at once, and nearly twice the limit would pass within one period.
-        if (LoadOf(slot, now) == 0)
-            Volatile.Write(ref _phases[slot], (int)(_period - (now % _period)));
-        var window = TimeOf(slot, now) / _period;
-        ref var count = ref _counts[(2 * slot) + (int)(window & 1)];
-        while (true)
+    /// <summary>Takes back one request. Copies keep the highest count that they have received, until later requests exceed it.</summary>
+    public void Refund(UInt128 key, long countedAt)
+    {
+        var shard = ShardOf(key);
+        lock (shard.Lock)
+            shard.Refund(key, countedAt);
+    }
+
+    /// <summary>Returns the amount in the last period.</summary>
+    public long Get(UInt128 key, long now)
+    {
+        var shard = ShardOf(key);
+        lock (shard.Lock)
+            return shard.Get(key, now);
+    }
+
+    /// <summary>Returns the seconds until the rate of a client that sends nothing more has fallen to a value.</summary>
+    public int GetSecondsUntil(UInt128 key, long now, long rate)
+    {
+        var shard = ShardOf(key);
+        lock (shard.Lock)
+            return shard.GetSecondsUntil(key, now, rate);
+    }
+
+    /// <summary>Returns the milliseconds until all counts of a key have expired.</summary>
+    public long GetTimeLeft(UInt128 key, long now)
+    {
+        var shard = ShardOf(key);
+        lock (shard.Lock)
+            return shard.GetTimeLeft(key, now);
+    }
+
+    /// <summary>Includes keys whose rate has fallen to zero.</summary>
+    public IEnumerable<UInt128> ListKeys() => Read(takesChanges: false).Select(each => each.Key).Distinct();
+
+    /// <summary>Frees expired counts from time to time. Returns true if the table is full, or has been since the last call.</summary>
+    public bool Sweep(long now)
+    {
+        var hasOverflowed = Interlocked.Exchange(ref _hasOverflowed, false);
+        if (now - _sweptAt < (!_wasFull && IsAtCapacity ? MinSweepInterval : SweepInterval))
+            return hasOverflowed;
+        _sweptAt = now;
+        ForgetClears(now);
+        foreach (var shard in _shards)
         {
-            var known = Volatile.Read(ref count);
-            var sum = Math.Min((BelongsToWindow(known, window) ? known & AmountMask : 0) + amount, AmountMask);
-            if (Interlocked.CompareExchange(ref count, (window << AmountBits) | sum, known) == known)
-                return sum;
+            lock (shard.Lock)
+                shard.RemoveExpired(now);
         }
+
+        _wasFull = IsAtCapacity;
+        return hasOverflowed || _wasFull;
     }
 
-    /// <summary>
-    /// Returns the amount in the last period. The previous window counts in proportion to its overlap with that period (freq_ctr.h).
-    /// </summary>
-    public long GetRate(ulong key, long now)
+    /// <summary>Called by a shard that has dropped a count.</summary>
+    public void OnOverflow() => Volatile.Write(ref _hasOverflowed, true);
+
+    /// <summary>Changes the size and keeps the rates. What the loops count meanwhile may be lost.</summary>
+    public void Resize(int size, long now)
     {
-        var slot = Find(key);
-        if (slot < 0)
-            return 0;
-        var (window, elapsed) = Math.DivRem(TimeOf(slot, now), _period);
-        return CountInWindow(slot, window) + (CountInWindow(slot, window - 1) * (_period - elapsed) / _period);
+        if (size == Size)
+            return;
+        Size = size;
+        var shards = CreateShards();
+        foreach (var (key, interval) in Read(takesChanges: false))
+            ShardOf(key, shards).Merge(key, interval, now, _isLeased);
+        _shards = shards;
     }
 
-    private long TimeOf(int slot, long now) => now + Volatile.Read(ref _phases[slot]);
-
-    private long LoadOf(int slot, long now)
+    // With several shards, the slack is at least 11 standard deviations of a shard's share.
+    private RateShard[] CreateShards()
     {
-        var window = TimeOf(slot, now) / _period;
-        return CountInWindow(slot, window) + CountInWindow(slot, window - 1);
+        var count = Math.Max(1, Size / KeysPerShard);
+        var share = (Size + count - 1) / count;
+        return [.. Enumerable.Range(0, count).Select(_ => new RateShard(this, _seed, share, Math.Max(1, share / 8)))];
     }
 
-    private long CountInWindow(int slot, long window) =>
-        Volatile.Read(ref _counts[(2 * slot) + (int)(window & 1)]) is var count && BelongsToWindow(count, window) ? count & AmountMask : 0;
+    private RateShard ShardOf(UInt128 key) => ShardOf(key, _shards);
 
-    private static bool BelongsToWindow(long count, long window) =>
-        (ulong)count >> AmountBits == ((ulong)window << AmountBits) >> AmountBits;
+    private RateShard ShardOf(UInt128 key, RateShard[] shards) => shards[(int)(((Hash(key) >> 32) * (ulong)shards.Length) >> 32)];
 
-    private static int RoundUp(int clients) => (clients + Ways - 1) / Ways * Ways;
-
-    private int Find(ulong key)
+    private IEnumerable<(UInt128 Key, RateInterval Interval)> Read(bool takesChanges)
     {
-        var first = BucketStart(key);
-        for (var i = first; i < first + Ways; i++)
+        List<(UInt128, RateInterval)> intervals = [];
+        foreach (var shard in _shards)
         {
-            if (Volatile.Read(ref _keys[i]) == key)
-                return i;
-        }
-
-        return -1;
-    }
-
-    private int FindOrEvict(ulong key, long now)
-    {
-        if (Find(key) is >= 0 and var known)
-            return known;
-        var first = BucketStart(key);
-        var (quietest, minLoad) = (first, long.MaxValue);
-        for (var i = first; i < first + Ways; i++)
-        {
-            var load = LoadOf(i, now);
-            if (load < minLoad)
-                (quietest, minLoad) = (i, load);
-        }
-
-        Volatile.Write(ref _counts[2 * quietest], 0);
-        Volatile.Write(ref _counts[(2 * quietest) + 1], 0);
-        Volatile.Write(ref _keys[quietest], key);
-        return quietest;
-    }
-
-    private int BucketStart(ulong key) => (int)(key % (ulong)(_keys.Length / Ways)) * Ways;
-}
-
-/// <summary>The rate tables that tracking rules refer to by name. They are shared by all loops and survive reloads.</summary>
-internal sealed class RateTableRegistry
-{
-    // Weak, so that a table is freed with the last rule that uses it.
-    private readonly Dictionary<(string Name, TimeSpan? Period), WeakReference> _tables = [];
-
-    public RateTable GetRates(string name, TimeSpan period) => GetOrAdd((name, period), () => new RateTable(period));
-
-    /// <summary>Keys have their own tables, so that they never evict addresses. No written name has a space.</summary>
-    public RateTable GetKeyRates(string name, TimeSpan period) => GetRates($"keys {name}", period);
-
-    public OpenConnections GetConnectionCounts(string name) => GetOrAdd((name, null), () => new OpenConnections());
-
-    private T GetOrAdd<T>((string Name, TimeSpan? Period) key, Func<T> create)
-    {
-        lock (_tables)
-        {
-            if (_tables.GetValueOrDefault(key)?.Target is T known)
-                return known;
-            foreach (var freed in _tables.Where(each => !each.Value.IsAlive))
-                _tables.Remove(freed.Key);
-            var table = create();
-            _tables[key] = new WeakReference(table);
-            return table;
+            intervals.Clear();
+            lock (shard.Lock)
+                shard.Read(intervals, takesChanges);
+            foreach (var each in intervals)
+                yield return each;
         }
     }
 }

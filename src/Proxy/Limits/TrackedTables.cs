@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using HaActors.Net.Traffic.Limits;
 
 namespace HaActors.Proxy.Limits;
 
@@ -19,7 +20,7 @@ internal struct TrackedTables
         {
             if (this[i] is not null)
                 continue;
-            this[i] = table.TryIncrement(address) ? table : null;
+            this[i] = table.TryIncrement(AddressRanges.ToUInt128(address)) ? table : null;
             return;
         }
     }
@@ -29,7 +30,7 @@ internal struct TrackedTables
     {
         for (var i = 0; i < Capacity; i++)
         {
-            this[i]?.Decrement(address);
+            this[i]?.Decrement(AddressRanges.ToUInt128(address));
             this[i] = null;
         }
     }

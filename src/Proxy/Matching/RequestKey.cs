@@ -17,7 +17,10 @@ internal sealed class RequestKey
         var header = name.ToLowerInvariant();
         (_isCookie, _isWhole, _isHost) = (on == StickKey.Cookie, HeaderItems.IsSingleValued(header), header == "host");
         _name = Encoding.ASCII.GetBytes(_isCookie ? name : header);
+        IsAuthorization = !_isCookie && AuthorizationKey.IsHeader(_name);
     }
+
+    public bool IsAuthorization { get; }
 
     /// <summary>
     /// Reads the key; returns false if the request has none. For a header it is the last value of the last line, like HAProxy's <c>hdr</c>.

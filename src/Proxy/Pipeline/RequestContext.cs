@@ -231,9 +231,11 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     /// <summary>Moves the passes of a waiting room from the head to <see cref="Waiting"/>.</summary>
     public void TakePass(PassCookie cookie) => Waiting = cookie.Take(head, _received.Span);
 
-    public void OnCounted(LimitTable limit, in LimitSource source) => (_counts ??= new RequestCounts()).Add(limit, source, loop.Now);
+    public void OnChecked(LimitTable limit, in LimitSource source, bool isCounted) =>
+        (_counts ??= new RequestCounts()).Add(limit, source, isCounted ? loop.Now : null);
 
-    public void OnRefusedByLimit() => _counts?.OnRefused();
+    /// <inheritdoc cref="RequestCounts.OnRefused"/>
+    public int OnRefusedByLimit() => _counts?.OnRefused(loop.Now) ?? 0;
 
     /// <summary>Makes the request count against no limit on requests.</summary>
     public void RefundLimits() => _counts?.Refund();

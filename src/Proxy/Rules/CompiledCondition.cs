@@ -176,7 +176,7 @@ internal abstract class CompiledCondition
         public override bool Evaluate(in MessageView message)
         {
             var source = message.Source;
-            return rates.GetRate(source.AddressBytes, message.Now) + (message.Client.Trace?.CountIn(rates) ?? 0) > above;
+            return rates.Get(AddressRanges.ToUInt128(source.AddressBytes), message.Now) + (message.Client.Trace?.CountIn(rates) ?? 0) > above;
         }
     }
 
@@ -190,7 +190,7 @@ internal abstract class CompiledCondition
         public override bool Evaluate(in MessageView message)
         {
             var source = message.Source;
-            return open.GetCount(source.AddressBytes) + Math.Min(message.Client.Trace?.CountIn(open) ?? 0, 1) > above;
+            return open.GetCount(AddressRanges.ToUInt128(source.AddressBytes)) + Math.Min(message.Client.Trace?.CountIn(open) ?? 0, 1) > above;
         }
     }
 

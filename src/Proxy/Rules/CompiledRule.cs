@@ -1,5 +1,6 @@
 using System.Text;
 using HaActors.Net.Model;
+using HaActors.Net.Traffic.Limits;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Limits;
 using HaActors.Proxy.Matching;
@@ -34,7 +35,7 @@ internal sealed class CompiledRule
         Rates = rule.Action is HttpAction.Track track ? environment.Rates.GetRates(track.Table, track.Period) : null;
         ConnectionCounts = rule.Action is HttpAction.Track connections ? environment.Rates.GetConnectionCounts(connections.Table) : null;
         if (rule.Action is HttpAction.TrackKey keyed)
-            (Rates, Key) = (environment.Rates.GetKeyRates(keyed.Table, keyed.Period), new TextKey(keyed.Key));
+            (Rates, Key) = (environment.Rates.GetRates(keyed.Table, keyed.Period, hasHashes: true), new TextKey(keyed.Key));
         LoginBackend = rule.Action is HttpAction.ForwardAuth login ? environment.GetBackend(login.Backend) : null;
         Response = LocalResponses.Serialize(rule.Action);
         GuardsPage = PageRules.MayGuardPage(rule);
@@ -95,7 +96,7 @@ internal sealed class CompiledRule
         if (message.Client.Trace is { } trace)
             trace.Count(Rates!);
         else
-            Rates!.Count(source.AddressBytes, message.Now);
+            Rates!.Add(AddressRanges.ToUInt128(source.AddressBytes), message.Now);
     }
 
     /// <summary>Parses the text with placeholders that an action has; empty if it has none.</summary>

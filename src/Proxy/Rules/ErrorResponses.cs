@@ -33,7 +33,7 @@ public sealed class ErrorResponses(ImmutableDictionary<int, ImmutableArray<byte>
     /// <summary>Returns the built-in response, ignoring error files.</summary>
     public static ReadOnlySpan<byte> GetBuiltIn(int status) => BuiltIn[status];
 
-    /// <summary>Adds header lines to a response, and Retry-After unless it is 0.</summary>
+    /// <summary>Adds header lines to a response, and Retry-After unless it is 0 or the response has one.</summary>
     /// <param name="buffer">The output buffer. If it is too small, the response is returned unchanged.</param>
     public static ReadOnlySpan<byte> WithHeaders(
         ReadOnlySpan<byte> response, ReadOnlySpan<byte> lines, ReadOnlySpan<byte> dateLine, int retryAfter, Span<byte> buffer)
@@ -41,7 +41,8 @@ public sealed class ErrorResponses(ImmutableDictionary<int, ImmutableArray<byte>
         var writer = new HeadWriter(buffer);
         var fields = response.IndexOf((byte)'\n') + 1;
         writer.Add(response[..fields]);
-        if (retryAfter > 0)
+        var emptyLine = response.IndexOf("\r\n\r\n"u8) + 2;
+        if (retryAfter > 0 && !HasRetryAfter(response[..emptyLine]) && !HasRetryAfter(lines))
         {
             writer.Add("Retry-After: "u8);
             writer.Add(retryAfter);
@@ -49,7 +50,6 @@ public sealed class ErrorResponses(ImmutableDictionary<int, ImmutableArray<byte>
         }
 
         writer.Add(lines);
-        var emptyLine = response.IndexOf("\r\n\r\n"u8) + 2;
         writer.Add(response[fields..emptyLine]);
         writer.Add(dateLine);
         writer.Add(response[emptyLine..]);
@@ -150,6 +150,18 @@ public sealed class ErrorResponses(ImmutableDictionary<int, ImmutableArray<byte>
         if (parsed.Body == BodyKind.UntilClose)
             fields.Append($"Content-Length: {body.Length}\r\n");
         return [.. Encoding.Latin1.GetBytes(fields + "Connection: close\r\n\r\n"), .. body];
+    }
+
+    private static bool HasRetryAfter(ReadOnlySpan<byte> lines)
+    {
+        var name = "Retry-After:"u8;
+        foreach (var line in lines.Split((byte)'\n'))
+        {
+            if (lines[line].Length >= name.Length && Ascii.EqualsIgnoreCase(lines[line][..name.Length], name))
+                return true;
+        }
+
+        return false;
     }
 
     private static int FindBodyStart(ReadOnlySpan<byte> file)

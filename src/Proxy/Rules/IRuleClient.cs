@@ -65,6 +65,6 @@ internal interface IRequestState
 
     TrackedRates Tracked { get; }
 
-    /// <summary>Called for each limit that has counted the request.</summary>
-    void OnCounted(LimitTable limit, in LimitSource source);
+    /// <summary>Called for each limit that applies to the request.</summary>
+    void OnChecked(LimitTable limit, in LimitSource source, bool isCounted);
 }

@@ -45,6 +45,12 @@ public sealed partial class TextFormat
                 FindValue(message, part, name, isRaw, index % count, out var value);
                 index /= count;
                 WriteNamedKey(ref writer, part, value, decodes: !isRaw && !Array.Exists(converters, static each => each.Decodes));
+                // A converter, such as a map, may rely on the usual spelling of another scheme.
+                if (!isRaw && part is Part.Header or Part.FullHeader && AuthorizationKey.IsHeader(name)
+                    && (converters.Length == 0 || AuthorizationKey.HasCommonScheme(value)))
+                {
+                    writer.KeepRange(start, 0, AuthorizationKey.Normalize(writer.WrittenFrom(start)).Length);
+                }
             }
             else
             {

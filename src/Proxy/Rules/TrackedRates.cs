@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Proxy.Limits;
@@ -16,16 +15,12 @@ internal sealed class TrackedRates
         Span<KeyHash> keys = stackalloc KeyHash[TextKey.MaxCount];
         if (!text.TryReadAll(message, keys, out var count))
             return false;
-        Span<byte> bytes = stackalloc byte[16];
         foreach (var key in keys[..count])
         {
             if (HasCounted(rates, key))
                 continue;
-            BinaryPrimitives.WriteUInt128BigEndian(bytes, key.Number);
-            var isTrace = message.Client.Trace is not null;
-            if (!isTrace)
-                rates.Count(bytes, message.Now);
-            _entries.Add((table, rates, key, rates.GetRate(bytes, message.Now) + (isTrace ? 1 : 0)));
+            var rate = message.Client.Trace is null ? rates.Add(key.Number, message.Now) : rates.Get(key.Number, message.Now) + 1;
+            _entries.Add((table, rates, key, rate));
         }
 
         return true;
@@ -46,7 +41,6 @@ internal sealed class TrackedRates
     /// <summary>Returns the seconds until one more request would exceed none of the quotas; 0 if this request has exceeded none.</summary>
     public int GetRetryAfter(ReadOnlySpan<HttpCondition.TrackedRate> quotas, long now)
     {
-        Span<byte> bytes = stackalloc byte[16];
         var seconds = 0;
         foreach (var quota in quotas)
         {
@@ -54,9 +48,8 @@ internal sealed class TrackedRates
             {
                 if (entry.Rate <= quota.Above || entry.Table != quota.Table)
                     continue;
-                BinaryPrimitives.WriteUInt128BigEndian(bytes, entry.Key.Number);
-                var wait = entry.Rates.GetTimeUntil(bytes, Math.Max(0, quota.Above - 1), now);
-                seconds = Math.Max(seconds, (int)(wait / 1000) + 1);
+                var wait = entry.Rates.GetSecondsUntil(entry.Key.Number, now, Math.Max(0, quota.Above - 1));
+                seconds = Math.Max(seconds, Math.Max(wait, 1));
             }
         }
 

@@ -37,7 +37,9 @@ internal sealed class LimitStage() : RequestStage("limits")
     {
         if (!decision.Blocks)
             return StageResult.Continue;
-        request.OnRefusedByLimit();
+        var wait = request.OnRefusedByLimit();
+        if (decision.RetryAfter > 0)
+            decision = decision with { RetryAfter = Math.Max(decision.RetryAfter, wait) };
         if (decision.Then is LimitAction.Tarpit tarpit)
             request.SetDeadline(tarpit.Time);
         LocalResponse response = decision.Then switch

@@ -90,7 +90,7 @@ internal sealed class RequestHandler : IDisposable
         TakeChangedCounts => _plane.Limits.TakeChangedCounts().ToImmutableArray(),
         ReadCounts read => _cursors.ReadPage(read.Cursor, _plane.Limits),
         MergeCounts merge => _plane.Limits.TryMergeCounts(merge.Batch),
-        SweepCounts => _plane.Limits.SweepCounts().Select(full => new LimitName(full.Frontend, full.Limit.Name)).ToImmutableArray(),
+        SweepCounts => _plane.Limits.SweepCounts().Select(full => new LimitName(full.Frontend, full.Limit)).ToImmutableArray(),
         ReadRefusals => _plane.Limits.ReadLimits()
             .Select(limit => new LimitRefusals(new(limit.Frontend, limit.Limit.Name), limit.Refused)).ToImmutableArray(),
         PurgeCache purge => _plane.PurgeCache(purge.Purge),

@@ -1,5 +1,6 @@
 using System.Net;
 using HaActors.Host.Worker;
+using HaActors.Net.Traffic;
 using HaActors.Proxy.Matching;
 using HaActors.Tests.Shared;
 
@@ -62,8 +63,55 @@ public sealed class LimitCountingTests : SiteProxyTest
         Configure("\"a.test\" { to = @A, rules = [\"track keys 1h %[path]\", \"deny 429 if { tracked-rate(keys) gt 3 }\"] }");
         await SendAsync("/", count: 3);
 
-        // Half of the four requests must have decayed, which takes half of the next period.
-        Assert.InRange(int.Parse((await GetAsync("a.test/"))["Retry-After"]), 5400 - 60, 5401);
+        // The four requests must count as fewer than three, which takes a quarter of the next period.
+        Assert.InRange(int.Parse((await GetAsync("a.test/"))["Retry-After"]), 4500 - 60, 4501);
+    }
+
+    [Theory]
+    [InlineData("rate-limit = \"2/1h\", paths.\"/a\".rate-limit = \"1/1m\"", 3600)]
+    [InlineData("rate-limit = \"1/1m\", paths.\"/a\".rate-limit = \"1/1h\"", 3600)]
+    [InlineData("rate-limit = \"3/1h\", paths.\"/a\".rate-limit = \"1/1m\"", 60)]
+    public async Task Refusal_says_when_all_limits_admit_the_request(string limits, int seconds)
+    {
+        Configure($"\"a.test\" {{ to = @A, {limits} }}");
+        await SendAsync("/a", count: 1);
+
+        Assert.InRange(int.Parse((await GetAsync("a.test/a"))["Retry-After"]), seconds - 30, seconds);
+    }
+
+    [Fact]
+    public async Task Error_file_keeps_its_own_Retry_After_as_the_only_one()
+    {
+        var page = Files.Write("429.http", "HTTP/1.1 429 Too Many Requests\nretry-after: 7\n\n");
+        Configure($"\"a.test\" {{ to = @A, rate-limit = \"0/1m\", backend.error-files.429 = \"{page}\" }}");
+
+        Assert.Equal("7", (await GetAsync("a.test/"))["Retry-After"]);
+    }
+
+    [Theory]
+    [InlineData("", "%[hdr(Authorization)]", 429)]
+    [InlineData("", "hdr(Authorization)", 429)]
+    [InlineData("raw ", "%[hdr(Authorization)]", 200)]
+    public async Task Spellings_of_an_authorization_scheme_share_a_quota_unless_the_key_is_raw(string raw, string key, int status)
+    {
+        var limit = $"ha.frontends.sites-http.limits.a {{ over = \"{raw}{key} http-req-rate 1/1h\", then = deny }}";
+        Configure("\"a.test\" { to = @A }", limit);
+        Assert.Equal(200, (await GetAsync("a.test/", "Authorization: Bearer token")).Status);
+
+        Assert.Equal(status, (await GetAsync("a.test/", "Authorization: bEARER  token")).Status);
+        Assert.Equal(200, (await GetAsync("a.test/", "Authorization: Bearer TOKEN")).Status);
+    }
+
+    [Fact]
+    public async Task Clearing_a_whole_table_resets_the_limit_of_a_site()
+    {
+        Configure("\"a.test\" { to = @A, rate-limit = \"1/1h\" }");
+        Assert.Equal("200 429", await SendAsync("/", count: 2));
+        var (frontend, limit, _) = Plane.Limits.ReadLimits().Single();
+
+        Plane.ClearTable(new ProxyQuery.ClearTable([new(limit.Name, limit.Period, frontend)], null, [], ClearsAll: true));
+
+        Assert.Equal("200 429", await SendAsync("/", count: 2));
     }
 
     [Theory]

@@ -76,10 +76,10 @@ public sealed class TextKeyTests : SiteProxyTest
             await GetAsync($"a.test/?k={key}");
 
         Assert.Equal(2, Assert.Single(Plane.Clients.Read([source], "a")).Rate);
-        Plane.ClearTable(new ProxyQuery.ClearTable([source], null, ["a"], EmptiesStickTable: false));
+        Plane.ClearTable(new ProxyQuery.ClearTable([source], null, ["a"], ClearsAll: false));
         var listed = Assert.Single(Plane.Clients.Read([source], null)).Key;
         Assert.Equal((200, 429), (await StatusAsync("a.test/?k=a"), await StatusAsync("a.test/?k=b")));
-        Plane.ClearTable(new ProxyQuery.ClearTable([source], null, [listed], EmptiesStickTable: false));
+        Plane.ClearTable(new ProxyQuery.ClearTable([source], null, [listed], ClearsAll: false));
         Assert.Equal((429, 200), (await StatusAsync("a.test/?k=a"), await StatusAsync("a.test/?k=b")));
     }
 
@@ -95,7 +95,7 @@ public sealed class TextKeyTests : SiteProxyTest
 
         Assert.Equal(2, Assert.Single(Plane.Clients.Read(sources, key)).Rate);
         Assert.Empty(Plane.Clients.Read(sources, key: null));
-        Plane.ClearTable(new ProxyQuery.ClearTable(sources, null, [key], EmptiesStickTable: false));
+        Plane.ClearTable(new ProxyQuery.ClearTable(sources, null, [key], ClearsAll: false));
 
         Assert.Equal(200, await StatusAsync("a.test/?k=a"));
     }

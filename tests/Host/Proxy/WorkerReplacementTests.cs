@@ -34,6 +34,28 @@ public sealed class WorkerReplacementTests : WorkerTest
     }
 
     [Fact]
+    public async Task New_worker_continues_with_the_rates_that_were_not_cleared()
+    {
+        Configure("""
+            ha.frontends.www.limits.day { over = "src http-req-rate 9/1h", then = deny }
+            ha.frontends.www.rules = ["track-src all 1h", "track paths 1h size 100 %[path]"]
+            """);
+        var hour = TimeSpan.FromHours(1);
+        CounterSource[] sources = [new("day", hour, "www"), new("paths", hour, null, HasHashes: true), new("all", hour, null)];
+        await GetAsync();
+        await GetAsync();
+        Assert.DoesNotContain(await Proxy.Limits.TakeChangedCountsAsync(), batch => batch.Frontend != "www");
+        await Proxy.AskAsync(new ProxyQuery.ClearTable([sources[2]], null, [], ClearsAll: true));
+
+        await KillWorkerAsync();
+        await RestartWorkerAsync();
+        await GetAsync();
+
+        var counts = await Proxy.AskAsync(new ProxyQuery.ReadClientCounts([.. sources], Key: null));
+        Assert.Equal([3, 3, 1], counts.Select(count => count.Rate));
+    }
+
+    [Fact]
     public async Task New_worker_has_the_bans_and_the_changes_that_were_made_without_a_worker()
     {
         var added = TestPorts.NextEndpoint();

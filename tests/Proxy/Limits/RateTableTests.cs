@@ -1,3 +1,5 @@
+using HaActors.Net.Model;
+using HaActors.Net.Traffic.Limits;
 using HaActors.Proxy.Limits;
 using HaActors.Tests.Shared;
 
@@ -5,76 +7,265 @@ namespace HaActors.Proxy.Tests.Limits;
 
 public sealed class RateTableTests
 {
-    private static readonly byte[] Ann = [10, 0, 0, 1];
-    private static readonly byte[] Bob = [10, 0, 0, 2];
+    private const long Period = 10_000;
+    private const long Start = 100 * Period;
+    private const long Day = TimeSpan.MillisecondsPerDay;
+    private const uint Client = 7;
 
-    [Fact]
-    public void Request_rate_decays_linearly_to_zero_over_the_next_period()
+    private static readonly LimitSettings Rate = new(
+        "r", new LimitKey(StickKey.Source), LimitCount.Requests, 3, TimeSpan.FromMilliseconds(Period), new LimitAction.Reject());
+
+    private static readonly LimitSettings Open = Rate with { Count = LimitCount.OpenConnections, Period = TimeSpan.Zero };
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(Period - 1)]
+    public void Burst_is_counted_for_exactly_one_period_regardless_of_its_start_time(long offset)
     {
-        var rates = new RateTable(TimeSpan.FromSeconds(10));
-        for (var i = 0; i < 100; i++)
-            rates.Count(Ann, 1_000_000 + i);
-        rates.Count(Bob, 1_000_000);
+        var counters = New(Rate);
+        counters.Add(Client, Start + offset, 3);
 
-        Assert.Equal((100, 1), (rates.GetRate(Ann, 1_009_999), rates.GetRate(Bob, 1_000_000)));
-        Assert.Equal((50, 10, 0), (rates.GetRate(Ann, 1_015_000), rates.GetRate(Ann, 1_019_000), rates.GetRate(Ann, 1_020_000)));
-        Assert.Equal(0, rates.GetRate([10, 0, 0, 3], 1_000_000));
+        Assert.Equal(3, counters.Get(Client, Start + offset + Period - 1));
+        Assert.Equal(0, counters.Get(Client, Start + offset + Period));
     }
 
     [Theory]
-    [InlineData(1_000_000)]
-    [InlineData(1_004_000)]
-    [InlineData(1_009_999)]
-    public void Burst_of_a_new_or_idle_client_counts_fully_for_one_period(long first)
+    [InlineData(0)]
+    [InlineData(Day - 1)]
+    public void Daily_count_lasts_one_day_also_on_a_peer_that_joins_late(long start)
     {
-        var rates = new RateTable(TimeSpan.FromSeconds(10));
-        foreach (var start in new[] { first, first + 20_000, first + 47_000 })
-        {
-            rates.Count(1, start, 10);
+        var daily = Rate with { Period = TimeSpan.FromDays(1) };
+        var (here, there) = (New(daily), New(daily));
+        here.Add(Client, start, 3);
 
-            Assert.Equal((10, 10, 5), (rates.GetRate(1, start), rates.GetRate(1, start + 9_999), rates.GetRate(1, start + 15_000)));
+        Merge(there, here.ReadAll(() => start + Day - 10), 0);
+
+        Assert.Equal((3, 3), (here.Get(Client, start + Day - 1), there.Get(Client, 9)));
+        Assert.Equal((0, 0), (here.Get(Client, start + Day), there.Get(Client, 10)));
+    }
+
+    [Fact]
+    public void Daily_count_of_many_bytes_decays_without_overflow()
+    {
+        var counters = New(Rate with { Count = LimitCount.BytesOut, Period = TimeSpan.FromDays(1) });
+        counters.Add(Client, 0, 500_000_000_000);
+        counters.Add(Client, Day - 2, 500_000_000_000);
+
+        Assert.Equal(500_000_000_000, counters.Get(Client, Day + (Day / 2) - 1));
+    }
+
+    [Fact]
+    public void Client_sending_steadily_at_the_rate_limit_is_never_counted_as_exceeding_it()
+    {
+        var counters = New(Rate);
+        for (var i = 0; i < 50; i++)
+        {
+            var now = Start + 300 + (i * Period / 4);
+            counters.Add(Client, now, 1);
+            Assert.Equal(Math.Min(i + 1, 4), counters.Get(Client, now));
         }
     }
 
     [Fact]
-    [Trait("Tier", "Full")]
-    public void Table_for_a_million_clients_never_exceeds_its_documented_memory()
+    public void Counts_of_fifty_thousand_clients_are_all_replicated_to_a_peer_in_one_sync()
     {
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        var rates = new RateTable(TimeSpan.FromSeconds(10), 1_000_000);
-        for (ulong client = 1; client <= 2_000_000; client++)
-            rates.Count(client, 1_000_000, 1);
+        var (here, there) = (New(Rate), New(Rate));
+        var clients = Enumerable.Range(0, 50_000).Select(i => (UInt128)i).ToList();
+        clients.ForEach(client => here.Add(client, Start, 3));
 
-        // 28 bytes each.
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 44_000_000, 44_100_000);
+        Merge(there, here.TakeChanges(() => Start), Start);
+
+        Assert.DoesNotContain(clients, client => there.Get(client, Start) != 3);
+        Assert.False(here.Sweep(Start) || there.Sweep(Start));
+        Assert.Empty(here.TakeChanges(() => Start));
     }
 
     [Fact]
-    [Trait("Tier", "Full")]
-    public void Rate_of_a_frequent_client_stays_accurate_among_a_million_other_clients()
+    public void Replicated_count_expires_on_time_on_a_peer_with_a_different_clock()
     {
-        var rates = new RateTable(TimeSpan.FromSeconds(10));
-        for (var i = 0; i < 1_000_000; i++)
+        var (here, there) = (New(Rate), New(Rate));
+        here.Add(Client, Start + 9000, 3);
+
+        Merge(there, here.TakeChanges(() => Start + 11_000), now: 5_555_000);
+
+        Assert.Equal((3, 0), (there.Get(Client, 5_555_000 + 7999), there.Get(Client, 5_555_000 + 8000)));
+    }
+
+    [Fact]
+    public void Replication_batches_that_are_duplicated_reordered_or_echoed_do_not_distort_the_counts()
+    {
+        var (here, there) = (New(Rate), New(Rate));
+        here.Add(Client, Start, 1);
+        var early = here.TakeChanges(() => Start).ToList();
+        here.Add(Client, Start, 1);
+        var late = here.TakeChanges(() => Start).ToList();
+        there.Add(Client, Start, 5);
+
+        Merge(there, [.. late, .. early, .. late, .. early], Start);
+        Merge(here, there.ReadAll(() => Start), Start);
+
+        Assert.Equal((7, 7), (here.Get(Client, Start), there.Get(Client, Start)));
+    }
+
+    [Fact]
+    public void Restarted_node_recovers_its_counts_from_a_peer_and_adds_new_counts_to_them()
+    {
+        var (dead, peer, restarted) = (New(Rate), New(Rate), New(Rate));
+        dead.Add(Client, Start, 3);
+        Merge(peer, dead.TakeChanges(() => Start), Start);
+
+        restarted.Add(Client, Start, 1);
+        Merge(restarted, peer.ReadAll(() => Start), Start);
+        Merge(peer, restarted.TakeChanges(() => Start), Start);
+
+        Assert.Equal((4, 4), (restarted.Get(Client, Start), peer.Get(Client, Start)));
+    }
+
+    [Fact]
+    public void Full_table_keeps_the_highest_counts_and_reports_that_it_is_full()
+    {
+        var (small, large, smallPeer) = (New(Rate with { Size = 64 }), New(Rate), New(Rate with { Size = 64 }));
+        foreach (var counters in new[] { small, large })
         {
-            rates.Count(BitConverter.GetBytes(i), 1_000_000);
-            if (i % 1000 == 0)
-                rates.Count(Ann, 1_000_000);
+            counters.Add(Client, Start, 9);
+            Merge(smallPeer, large.TakeChanges(() => Start), Start);
+            for (var other = 100u; other < 1000; other++)
+                counters.Add(other, Start, 1);
         }
 
-        Assert.InRange(rates.GetRate(Ann, 1_000_000), 900, 1000);
+        Merge(smallPeer, large.TakeChanges(() => Start), Start);
+
+        Assert.All([small, smallPeer], counters =>
+            Assert.Equal((9, true), (counters.Get(Client, Start), counters.Sweep(Start))));
     }
 
     [Fact]
-    public async Task Concurrent_counts_are_not_lost()
+    public void Expired_counts_are_replaced_without_being_reported_as_dropped()
     {
-        var rates = new RateTable(TimeSpan.FromSeconds(10));
-        rates.Count(Ann, 1_000_000);
-        await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => DedicatedThread.Run(() =>
+        var (here, there) = (New(Rate with { Size = 64 }), New(Rate with { Size = 64 }));
+        for (var client = 0u; client < 1000; client++)
         {
-            for (var i = 0; i < 10_000; i++)
-                rates.Count(Ann, 1_000_000);
-        })));
+            var now = Start + (client * Period / 4);
+            here.Add(client, now, 1);
+            Merge(there, here.TakeChanges(() => now), now);
+        }
 
-        Assert.Equal(40_001, rates.GetRate(Ann, 1_000_000));
+        Assert.False(here.Sweep(Start + (250 * Period)) || there.Sweep(Start + (250 * Period)));
+    }
+
+    [Fact]
+    public void Open_connections_are_included_in_the_count_of_a_peer_node_until_they_close()
+    {
+        var (here, there) = (new ConnectionLeases(New(Open)), New(Open));
+        Assert.True(here.TryAdd(Client));
+        var first = here.TakeChanges(Start).ToList();
+        Merge(there, first, Start);
+        var now = Start;
+        for (; now < Start + (5 * ConnectionLeases.Lease); now += 250)
+        {
+            Assert.Equal(1, there.Get(Client, now));
+            Merge(there, here.TakeChanges(now), now);
+        }
+
+        here.Remove(Client);
+        Merge(there, [.. here.TakeChanges(now), .. first], now);
+
+        Assert.Equal(0, there.Get(Client, now));
+        Assert.Empty(here.TakeChanges(now + Period));
+    }
+
+    [Fact]
+    public void Connection_counts_of_a_dead_node_expire_and_are_not_replicated_further()
+    {
+        var (dead, peer) = (new ConnectionLeases(New(Open)), New(Open));
+        Assert.True(dead.TryAdd(Client));
+        Merge(peer, dead.TakeChanges(Start), Start);
+
+        Assert.Empty(peer.ReadAll(() => Start));
+        Assert.Equal((1, 0), (peer.Get(Client, Start), peer.Get(Client, Start + ConnectionLeases.Lease)));
+    }
+
+    [Fact]
+    public void Counts_of_a_limit_with_another_period_are_not_merged()
+    {
+        var (here, same, other) = (new LimitRegistry(), new LimitRegistry(), new LimitRegistry());
+        here.UpdateLimits("www", [Rate with { Period = TimeSpan.FromMinutes(30) }]).Single()
+            .Count(new LimitSource(Client, 0), Environment.TickCount64, 1);
+        same.UpdateLimits("www", [Rate with { Period = TimeSpan.FromMinutes(30), Max = 100 }]);
+        other.UpdateLimits("www", [Rate with { Period = TimeSpan.FromHours(1) }]);
+
+        var batch = Assert.Single(here.TakeChangedCounts());
+
+        Assert.Equal((true, false), (same.TryMergeCounts(batch), other.TryMergeCounts(batch)));
+    }
+
+    [Fact]
+    public void Request_counts_survive_a_reload_that_changes_the_table_size()
+    {
+        var (limits, limit, source) = (new LimitRegistry(), Rate with { Period = TimeSpan.FromHours(1) }, new LimitSource(Client, 0));
+        limits.UpdateLimits("www", [limit]).Single().Count(source, Environment.TickCount64, 4);
+
+        var resized = limits.UpdateLimits("www", [limit with { Size = 100_000 }]).Single();
+
+        Assert.True(resized.IsExceeded(source, Environment.TickCount64));
+    }
+
+    [Fact]
+    public void Cleared_rate_starts_again_from_zero_although_a_peer_repeats_its_old_count()
+    {
+        var (here, there) = (New(Rate), New(Rate));
+        here.Add(Client, Start, 3);
+        there.Add(Client, Start, 3);
+        Merge(here, there.TakeChanges(() => Start), Start);
+
+        here.Clear(Client, Start + 100);
+        Merge(here, there.ReadAll(() => Start + 200), Start + 200);
+        Assert.Equal(0, here.Get(Client, Start + 200));
+
+        there.Clear(Client, Start + 300);
+        there.Add(Client, Start + 400, 1);
+        Merge(here, there.TakeChanges(() => Start + 400), Start + 400);
+        Assert.Equal(1, here.Get(Client, Start + 400));
+    }
+
+    [Fact]
+    public void Removed_ban_clears_only_the_limits_that_ban()
+    {
+        var registry = new LimitRegistry();
+        var slow = Rate with { Period = TimeSpan.FromHours(1) };
+        var tables = registry.UpdateLimits("www", [slow, slow with { Name = "b", Then = new LimitAction.Ban(slow.Period) }]);
+        var source = LimitSource.FromAddress([192, 0, 2, 7], Rate.Key);
+        foreach (var table in tables)
+            table.Count(source, Environment.TickCount64, 9);
+
+        registry.ClearBanCounts(Networks.Parse("192.0.2.7")!.Value);
+
+        Assert.Equal([true, false], tables.Select(table => table.IsExceeded(source, Environment.TickCount64)));
+    }
+
+    [Fact]
+    public void Counting_and_reading_do_not_allocate_once_the_table_has_grown()
+    {
+        var (here, there) = (New(Rate with { Size = 64 }), New(Rate));
+        there.Add(Client, Start, 1);
+        Merge(here, there.TakeChanges(() => Start), Start);
+        var next = 0u;
+
+        Allocations.AssertNone(() =>
+        {
+            for (var end = next + 1000; next < end; next++)
+            {
+                here.Add(next, Start, 1);
+                _ = here.Get(next, Start) + here.Get(Client, Start);
+            }
+        });
+    }
+
+    private static RateTable New(LimitSettings limit) => new("www", limit);
+
+    private static void Merge(RateTable into, IEnumerable<LimitCountBatch> batches, long now)
+    {
+        foreach (var batch in batches)
+            into.Merge(batch, now);
     }
 }

@@ -78,7 +78,7 @@ public sealed class ConnectionRuleTests
     public void Open_connections_are_counted_separately_for_each_client_address()
     {
         var open = new OpenConnections();
-        byte[] one = [10, 0, 0, 1], two = [10, 0, 0, 2];
+        UInt128 one = 1, two = 2;
         Assert.True(open.TryIncrement(one) && open.TryIncrement(one) && open.TryIncrement(two));
 
         open.Decrement(one);

@@ -87,7 +87,8 @@ public sealed partial class FakeDataPlane : IDataPlane, ILimitRegistry
 
     public Task<bool> TryMergeCountsAsync(LimitCountBatch batch) => ReplyAsync(Limits.TryMergeCounts(batch));
 
-    public Task<List<(string Frontend, LimitSettings Limit)>> SweepCountsAsync() => ReplyAsync(Limits.SweepCounts());
+    public Task<List<(string Frontend, LimitSettings Limit)>> SweepCountsAsync() => ReplyAsync(
+        Limits.SweepCounts().ConvertAll(full => (full.Frontend, Limits.ReadLimits().First(each => each.Limit.Name == full.Limit).Limit)));
 
     public Task<ImmutableArray<LimitInfo>> ReadLimitsAsync() => Task.FromResult(Limits.ReadLimits());
 

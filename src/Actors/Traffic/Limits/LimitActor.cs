@@ -126,10 +126,17 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
     {
         foreach (var (frontend, limit) in full)
         {
+            var fault = $"has too many clients for its size of {limit.Size}, so it drops the lowest counts.";
+            if (frontend == LimitCountBatch.Tracked)
+            {
+                ReportLimitReached(
+                    limit.Name, $"Tracked table {limit.Name} {fault} Write \"size {2 * limit.Size}\" after the period in its rule.");
+                continue;
+            }
+
             ReportLimitReached(
                 $"{frontend}/{limit.Name}",
-                $"Limit {limit.Name} of frontend {frontend} has too many clients for its size of {limit.Size}, so some are not counted. "
-                + $"Raise ha.frontends.{frontend}.limits.{limit.Name}.size.");
+                $"Limit {limit.Name} of frontend {frontend} {fault} Raise ha.frontends.{frontend}.limits.{limit.Name}.size.");
         }
     }
 

@@ -1,6 +1,5 @@
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
-using HaActors.Proxy.Limits;
 
 namespace HaActors.Host.Admin.StatsSocket;
 
@@ -14,7 +13,7 @@ internal sealed record RateColumn(string Table, string Type, CounterSource Sourc
     public bool CountsOpen { get; private init; }
 
     /// <summary>The number of clients that fit.</summary>
-    public int Size { get; private init; } = RateTable.DefaultCapacity;
+    public int Size { get; private init; } = LimitSettings.DefaultSize;
 
     /// <summary>True for the limit of a site, whose clients cannot be listed.</summary>
     public bool NeedsKey { get; private init; }
@@ -43,21 +42,27 @@ internal sealed record RateColumn(string Table, string Type, CounterSource Sourc
     {
         var type = TypeOf(track.IsConnectionRate ? LimitCount.Connections : LimitCount.Requests);
         var source = new CounterSource(track.Table, track.Period, Frontend: null);
-        return new RateColumn(track.StickTable ?? track.Table, type, source) { CountsOpen = track.CountsAsConnection };
+        return new RateColumn(track.StickTable ?? track.Table, type, source)
+        {
+            CountsOpen = track.CountsAsConnection,
+            Size = track.Size ?? LimitSettings.DefaultSize,
+        };
     }
 
     private static RateColumn OfKeyRule(HttpAction.TrackKey track)
     {
         var source = new CounterSource(track.Table, track.Period, Frontend: null, HasHashes: true);
-        return new RateColumn(track.StickTable ?? track.Table, TypeOf(LimitCount.Requests), source);
+        return new RateColumn(track.StickTable ?? track.Table, TypeOf(LimitCount.Requests), source)
+        {
+            Size = track.Size ?? LimitSettings.DefaultSize,
+        };
     }
 
-    private static bool HasRate(LimitSettings limit) =>
-        limit is { Key.On: StickKey.Source or StickKey.Text, Count: not LimitCount.OpenConnections };
+    private static bool HasRate(LimitSettings limit) => limit.Count != LimitCount.OpenConnections;
 
     private static RateColumn OfLimit(FrontendSettings frontend, LimitSettings limit)
     {
-        var source = new CounterSource(limit.Name, limit.Period, frontend.Name, HasHashes: limit.Key.On == StickKey.Text);
+        var source = new CounterSource(limit.Name, limit.Period, frontend.Name, HasHashes: limit.Key.On != StickKey.Source);
         return new RateColumn(limit.Table ?? frontend.Name, TypeOf(limit.Count), source) { Size = limit.Size, NeedsKey = limit.IsOfSite };
     }
 

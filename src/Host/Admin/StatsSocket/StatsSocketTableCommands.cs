@@ -14,7 +14,7 @@ namespace HaActors.Host.Admin.StatsSocket;
 internal sealed class StatsSocketTableCommands(StatsSocketContext source)
 {
     private const string ServerType = "server_id";
-    private const string KeyAdvice = "The rates of a site's rate-limit are shown and cleared only with: key KEY.";
+    private const string KeyAdvice = "The rates of a site's rate-limit are selected only with: key KEY.";
 
     public async Task<string> ShowAsync(string[] words, StatsSocketSessionState session)
     {
@@ -53,12 +53,12 @@ internal sealed class StatsSocketTableCommands(StatsSocketContext source)
         var selection = TableSelection.Parse(words[1..], table.ListTypes());
         var clearsAll = selection is { Key: null, Filters: [] };
         var (sticking, warning) = clearsAll ? (new List<Row>(), null) : await ReadStickEntriesAsync(table, selection.Key);
-        var rows = MergeAndFilter([.. sticking, .. await ReadRatesAsync(table, selection.Key)], selection);
-        var sources = table.Restrict(selection.Key).Sources;
+        var rows = clearsAll ? [] : MergeAndFilter([.. sticking, .. await ReadRatesAsync(table, selection.Key)], selection);
+        var sources = clearsAll ? table.Sources : table.Restrict(selection.Key).Sources;
         var query = new ProxyQuery.ClearTable(sources, table.Stick?.Backend, [.. rows.Select(row => row.Key)], clearsAll);
         if (!await source.RequiredWorker.AskAsync(query))
             throw new StatsSocketCommandException("This node has no worker at the moment.");
-        if (OmitsRates(table, selection))
+        if (!clearsAll && OmitsRates(table, selection))
             return $"{KeyAdvice}\n";
         return warning is null ? "" : $"Only the first {RowLimitedReply.MaxRows} stick entries were searched.\n";
     }

@@ -10,7 +10,7 @@ namespace HaActors.Net.Traffic.Limits;
 /// </summary>
 public interface ILimitRegistry
 {
-    /// <summary>Whether any frontend limits its clients.</summary>
+    /// <summary>Whether any frontend limits its clients, or any rule tracks them.</summary>
     bool HasLimits { get; }
 
     /// <summary>
@@ -28,9 +28,7 @@ public interface ILimitRegistry
     /// <summary>Merges counts from a peer. Returns false if this node has no such limit.</summary>
     Task<bool> TryMergeCountsAsync(LimitCountBatch batch);
 
-    /// <summary>
-    /// Frees expired counts. Returns the limits that have lost counts since the last call because their tables were full.
-    /// </summary>
+    /// <summary>Frees expired counts. Returns the limits and the tables of <see cref="LimitCountBatch.Tracked"/> that are full.</summary>
     Task<List<(string Frontend, LimitSettings Limit)>> SweepCountsAsync();
 
     /// <summary>All limits by frontend, with the number of connections and requests that each has refused.</summary>

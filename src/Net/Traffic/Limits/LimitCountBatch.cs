@@ -9,13 +9,18 @@ namespace HaActors.Net.Traffic.Limits;
 /// <param name="Rule">
 /// What the limit counts, by which key and over which period. A node merges the counts only if its own limit has the same value.
 /// </param>
-/// <param name="Origin">See <c>PerNodeCount</c>, also for <paramref name="Window"/> and <paramref name="Version"/>.</param>
+/// <param name="Origin">Identifies the table that has counted. A new worker has new ones, so the earlier counts stay valid.</param>
+/// <param name="Window">Identifies an interval among those of its origin and source; 0 for open connections.</param>
+/// <param name="Version">For open connections, it identifies the newer of two counts. Of two rates, the larger is the newer.</param>
 /// <param name="Counts">
 /// Little-endian records of 32 bytes: the source (16), the amount (8), and the age in milliseconds of the first (4) and last count (4).
 /// </param>
 public sealed record LimitCountBatch(
     string Frontend, string Limit, string Rule, long Origin, long Window, long Version, ReadOnlyMemory<byte> Counts)
 {
+    /// <summary>The <see cref="Frontend"/> of a table that rules track. Its counts never leave their node.</summary>
+    public const string Tracked = "";
+
     /// <summary>Max records in a batch: 16 kB.</summary>
     internal const int MaxRecords = 500;
 
@@ -25,6 +30,8 @@ public sealed record LimitCountBatch(
 
     // The maximum age of a count in milliseconds: two counting windows of the longest allowed period, which is one day.
     private const long MaxAge = 2 * TimeSpan.MillisecondsPerDay;
+
+    internal bool IsTracked => Frontend == Tracked;
 
     internal static byte[] Pack(List<(UInt128 Source, IntervalCount Span)> counts, long now)
     {
