@@ -41,7 +41,8 @@ internal sealed class ProcessLog : ILoggerFactory
     public static ProcessLog CreateForConsole(LogLevel level, ProcessLogFormat format)
     {
         var journal = !string.IsNullOrEmpty(Environment.GetEnvironmentVariable("JOURNAL_STREAM"));
-        return new ProcessLog(Console.Out, journal, TimeProvider.System, LineQueue.BriefTimeout) { Level = level, Format = format };
+        var output = new StandardOutputWriter();
+        return new ProcessLog(output, journal, TimeProvider.System, LineQueue.BriefTimeout) { Level = level, Format = format };
     }
 
     // Loggers are not cached, because category names include actor paths and the cache would grow without bound.

@@ -1,3 +1,4 @@
+using HaActors.Net.Files;
 using HaActors.Net.Folders;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
@@ -33,7 +34,12 @@ internal sealed class LogState(ResourceBroker broker) : IDisposable
             return null;
         if (target.File.Length == 0)
             return new SafeFileHandle(StandardOutput, ownsHandle: false);
-        var opening = DiskThreads.RunAsync(() => FileDescriptor.OpenToAppend(target.File));
+        var opening = DiskThreads.RunAsync(() =>
+        {
+            var file = FileDescriptor.OpenToAppend(target.File);
+            LineOutput.EndLastLine(target.File, file);
+            return file;
+        });
         if (Task.WaitAny([opening], OpenTimeout) == 0)
             return opening.GetAwaiter().GetResult();
         _ = opening.ContinueWith(late => Close(late.Exception is null ? late.Result : null), TaskScheduler.Default);

@@ -1,3 +1,4 @@
+using HaActors.Net.Files;
 using HaActors.Net.Native;
 using Microsoft.Win32.SafeHandles;
 
@@ -11,6 +12,7 @@ namespace HaActors.Proxy.Log;
 public sealed class FileSink(SafeFileHandle file) : ILogSink
 {
     private readonly byte[] _buffer = new byte[64 * 1024];
+    private readonly LineOutput _output = new(file);
     private int _length;
 
     /// <exception cref="IOException">The file cannot be opened.</exception>
@@ -32,8 +34,11 @@ public sealed class FileSink(SafeFileHandle file) : ILogSink
     {
         var lines = _buffer.AsSpan(0, _length);
         _length = 0;
-        return lines[FileDescriptor.WriteAll((int)file.DangerousGetHandle(), lines)..].Count((byte)'\n');
+        return _output.Write(lines);
     }
+
+    /// <inheritdoc cref="LineOutput.Continue"/>
+    public void Continue(FileSink former) => _output.Continue(former._output);
 
     public void Dispose()
     {

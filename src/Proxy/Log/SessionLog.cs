@@ -154,6 +154,12 @@ public sealed class SessionLog : IDisposable
             var former = _inUse;
             lock (_lock)
                 _inUse = _configured;
+            if (former != _inUse && former is FileSink previous && _inUse is FileSink next)
+            {
+                CountLost(previous.Flush());
+                next.Continue(previous);
+            }
+
             // When logging is turned off, the former sink still receives what is queued.
             lines = (_inUse ?? former) is { } sink ? WriteAll(sink) : 0;
             if (former != _inUse)

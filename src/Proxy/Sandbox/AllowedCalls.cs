@@ -28,9 +28,9 @@ internal static class AllowedCalls
         new SystemCall("socketpair", 53, 199)
             .When(new(0, Unix), new(1, Stream, TypeMask))
             .When(new(0, Unix), new(1, SequencedPackets, TypeMask)),
-        // F_DUPFD, F_GETFD, F_SETFD, F_GETFL, F_SETFL, F_SETSIG, F_DUPFD_CLOEXEC, F_SETPIPE_SZ and F_GETPIPE_SZ. A descriptor's owner
-        // receives signals.
-        new SystemCall("fcntl", 72, 25).WhenOneOf(1, 0, 1, 2, 3, 4, 10, 1030, 1031, 1032).When(new(1, SetOwner), new(2, self)),
+        // F_DUPFD, F_GETFD, F_SETFD, F_GETFL, F_SETFL, F_SETLK, F_SETSIG, F_DUPFD_CLOEXEC, F_SETPIPE_SZ and F_GETPIPE_SZ. A descriptor's
+        // owner receives signals.
+        new SystemCall("fcntl", 72, 25).WhenOneOf(1, 0, 1, 2, 3, 4, 6, 10, 1030, 1031, 1032).When(new(1, SetOwner), new(2, self)),
         // TCGETS, SIOCOUTQ, FIONREAD and FIONBIO.
         new SystemCall("ioctl", 16, 29).WhenOneOf(1, 0x5401, 0x5411, 0x541b, 0x5421),
         new SystemCall("openat", 257, 56).When(new ArgumentTest(2, 0, WritingFlags)),

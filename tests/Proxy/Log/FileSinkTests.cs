@@ -1,7 +1,11 @@
 using System.Diagnostics;
+using System.IO.Pipes;
 using System.Text;
+using HaActors.Net.Files;
+using HaActors.Net.Native;
 using HaActors.Proxy.Log;
 using HaActors.Tests.Shared;
+using Microsoft.Win32.SafeHandles;
 
 namespace HaActors.Proxy.Tests.Log;
 
@@ -54,6 +58,39 @@ public sealed class FileSinkTests : IDisposable
     {
         using var sink = new FileSink("/dev/full");
         Assert.Equal(2, sink.Write("first"u8) + sink.Write("second"u8) + sink.Flush());
+    }
+
+    [Theory]
+    [InlineData("whole\n", "whole\nnew\n")]
+    [InlineData("fragm", "fragm\nnew\n")]
+    public void Fragment_of_an_earlier_process_is_ended_before_the_first_line(string before, string after)
+    {
+        File.WriteAllText(LogFile, before);
+        var file = FileDescriptor.OpenToAppend(LogFile);
+
+        LineOutput.EndLastLine(LogFile, file);
+        using (var sink = new FileSink(file))
+            sink.Write("new"u8);
+
+        Assert.Equal(after, File.ReadAllText(LogFile));
+    }
+
+    [Fact]
+    public async Task Sinks_that_share_a_full_pipe_write_whole_lines()
+    {
+        using var pipe = new AnonymousPipeServerStream(PipeDirection.In);
+        var writing = Task.WhenAll("ab".Select(letter => DedicatedThread.Run(() =>
+        {
+            using var sink = new FileSink(new SafeFileHandle(pipe.ClientSafePipeHandle.DangerousGetHandle(), ownsHandle: false));
+            for (var i = 0; i < 1000; i++)
+                sink.Write(Encoding.ASCII.GetBytes(new string(letter, 1000)));
+        })));
+        using var reader = new StreamReader(pipe);
+
+        var lines = Enumerable.Range(0, 2000).Select(_ => reader.ReadLine()).ToList();
+        await writing;
+
+        Assert.Equal([new string('a', 1000), new string('b', 1000)], lines.Distinct().Order());
     }
 
     [Fact]
