@@ -15,6 +15,7 @@ using HaActors.Bench.Relay;
 using HaActors.Bench.Servers;
 using HaActors.Bench.Site;
 using HaActors.Bench.Soak;
+using HaActors.Bench.Throughput;
 using HaActors.Bench.Visitors;
 using HaActors.Lab.Network;
 
@@ -30,6 +31,8 @@ try
             return FiguresBench.Run(programs, sections);
         case ["proxy", .. string[] options]:
             return new ProxyBench(programs, ProxyBenchOptions.Parse(options)).Run();
+        case ["throughput", .. string[] options]:
+            return ThroughputBench.Run(programs, ThroughputOptions.Parse(options));
         case ["first-minute"]:
             return FirstMinuteBench.Run(programs);
         case ["failover", "--web-clients"]:
@@ -85,7 +88,11 @@ try
                 usage: bench NAME [OPTION...]
                   figures [SECTION...]               writes the tables of docs/figures.md and README.md, and docs/failover.svg; needs
                                                      HAProxy 3; SECTION repeats a part: failover, idle, reloads, proxy, servers, visitors,
-                                                     web-clients, everyday, crawl, reconnects
+                                                     web-clients, everyday, crawl, reconnects, throughput
+                  throughput [ROW...] [--clients N,N...] [--seconds N] [--rounds N] [--warm-up SECONDS] [--rate N]
+                                                     requests a second and the 99th percentile of clients that wait for each reply, vs.
+                                                     the faster of HAProxy and nginx; ROW is http, h2, tls, queue, upload, cache, redis,
+                                                     postgres or imap; --rate fixes the load; status 1 if a target is missed
                   proxy [--from COMMIT] [SCENARIO...] [--rounds N] [--seconds N] [--latency]
                                                      a VIP of two nodes vs. HAProxy, nginx and a bare relay: CPU time, packets, system
                                                      calls, memory; SCENARIO filters by a part of the name (tcp, http, h2, tls, bbr, site,

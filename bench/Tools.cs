@@ -35,6 +35,15 @@ internal static class Tools
         return output;
     }
 
+    /// <summary>Compiles one of the C programs into a folder, and returns its path.</summary>
+    public static string Compile(string folder, string name, params string[] libraries)
+    {
+        var program = Path.Combine(folder, name);
+        var source = Path.Combine(AppContext.BaseDirectory, "Proxy", "Programs", $"{name}.c");
+        RunAndReadOutput("cc", ["-O2", "-o", program, source, .. libraries]);
+        return program;
+    }
+
     /// <summary>Starts a program with redirected streams. It is killed when this process exits.</summary>
     public static Process Start(string program, params string[] arguments)
     {

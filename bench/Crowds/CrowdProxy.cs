@@ -59,6 +59,10 @@ internal sealed class CrowdProxy : IDisposable
         $"base_dir = {folder}/run\nstate_dir = {folder}/state\nlog_path = /dev/null\nlisten = *\nssl = no\n{config}",
         ["dovecot", "-F", "-c", file]));
 
+    /// <summary>Starts a server with a shell script, in an empty folder.</summary>
+    public static CrowdProxy StartScript(string processors, int port, string script) =>
+        new(processors, port, (folder, file) => ($"cd {folder}\n{script}", ["sh", file]));
+
     public void Dispose()
     {
         _process.Kill(entireProcessTree: true);

@@ -14,6 +14,7 @@ internal static class FiguresBench
         new("visitors", 12, VisitorFigures.Measure),
         new("crawl", 3, CrowdFigures.MeasureCrawl) { ChecksOwnNeeds = true },
         new("reconnects", 2, CrowdFigures.MeasureReconnects) { ChecksOwnNeeds = true },
+        new("throughput", 5, ThroughputFigures.Measure) { ChecksOwnNeeds = true },
         new("proxy", 3, ProxyFigures.Measure),
         new("everyday", 3, EverydayFigures.Measure),
         new("reloads", 2, ReloadFigures.Measure),

@@ -43,8 +43,8 @@ internal sealed class Workspace : IDisposable
         var issued = authority.Issue("bench.test");
         string[] parts = [issued.Certificate, authority.CaFile, issued.Key];
         Certificate = WriteFile("bench.pem", string.Join('\n', parts.Select(File.ReadAllText)));
-        Relay = Compile("relay");
-        Client = Compile("client", "-lssl", "-lcrypto", "-lm");
+        Relay = Tools.Compile(Folder, "relay");
+        Client = Tools.Compile(Folder, "client", "-lssl", "-lcrypto", "-lm");
     }
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("haactors-bench-").FullName;
@@ -108,12 +108,4 @@ internal sealed class Workspace : IDisposable
     private static string ReadFirstOutputWords(int count, string program, params string[] arguments) =>
         string.Join(
             ' ', Tools.RunAndReadOutput(program, arguments).Split((char[])[' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Take(count));
-
-    private string Compile(string name, params string[] libraries)
-    {
-        var program = Path.Combine(Folder, name);
-        Tools.RunAndReadOutput(
-            "cc", ["-O2", "-o", program, Path.Combine(AppContext.BaseDirectory, "Proxy", "Programs", $"{name}.c"), .. libraries]);
-        return program;
-    }
 }

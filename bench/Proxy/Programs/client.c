@@ -3,6 +3,7 @@
 // counts for every request that it delays. Any failed request ends the program with status 1.
 //
 // usage: client -a ADDRESS -p PORT -u PATH -c CONNECTIONS -d SECONDS [-i INTERVALS] [-r RATE] [-t] [-2] [-n] [-s] [-H 'name: value']...
+//   -x  redis, postgres or imap in place of HTTP; the first request of a connection logs in
 //   -r  requests per second; without it, each connection sends its next request at once
 //   -t  TLS      -2  HTTP/2 over TLS      -n  a new connection for each request      -s  resume TLS sessions
 // Prints a line with the TLS parameters when the measurement starts, then one line of latencies in microseconds after each interval.
@@ -32,6 +33,17 @@ struct connection {
     long body_left;     // HTTP/1.1: -1 until the head has arrived
     unsigned char input[INPUT_SIZE + 1];
 };
+
+// A reply is complete once it contains the ending.
+#define BYTES(text) { text, sizeof text - 1 }
+static const struct protocol {
+    const char *name;
+    struct { const char *bytes; int length; } login, request, ending;
+} protocols[] = {
+    { "redis", BYTES("SET key value\r\n"), BYTES("*2\r\n$3\r\nGET\r\n$3\r\nkey\r\n"), BYTES("\r\n") },
+    { "postgres", BYTES("\0\0\0\x17\0\3\0\0user\0postgres\0\0"), BYTES("Q\0\0\0\x0dselect 1\0"), BYTES("Z\0\0\0\5I") },
+    { "imap", BYTES("a LOGIN user@bench.test secret\r\n"), BYTES("a NOOP\r\n"), BYTES("a OK") },
+}, *protocol;
 
 static struct connection connections[MAX_CONNECTIONS], *idle[MAX_CONNECTIONS];
 static unsigned idle_first, idle_end;
@@ -94,6 +106,23 @@ static int write_http1(char *request)
     for (int i = 0; i < header_count; i++)
         length += sprintf(request + length, "%s\r\n", headers[i]);
     return length + sprintf(request + length, "\r\n");
+}
+
+static int write_request(struct connection *c, unsigned char *request)
+{
+    if (!protocol)
+        return uses_http2 ? write_http2(c, request) : write_http1((char *)request);
+    __auto_type text = c->stream == 1 ? protocol->login : protocol->request;
+    memcpy(request, text.bytes, text.length);
+    return text.length;
+}
+
+static bool parse_reply(struct connection *c)
+{
+    if (!memmem(c->input, c->buffered, protocol->ending.bytes, protocol->ending.length))
+        return false;
+    c->buffered = 0;
+    return true;
 }
 
 // Consumes the input. Returns true if the response is complete.
@@ -190,7 +219,7 @@ static void advance(struct connection *c)
 {
     static unsigned char request[REQUEST_SIZE];
     if (c->is_busy && !c->is_sent) {
-        c->is_sent = transmit(c, request, uses_http2 ? write_http2(c, request) : write_http1((char *)request));
+        c->is_sent = transmit(c, request, write_request(c, request));
         return;
     }
     while (c->is_busy) {
@@ -201,7 +230,7 @@ static void advance(struct connection *c)
         if (received <= 0)
             errx(1, "the connection ended before the response");
         c->buffered += received;
-        if (uses_http2 ? parse_http2(c) : parse_http1(c))
+        if (protocol ? parse_reply(c) : uses_http2 ? parse_http2(c) : parse_http1(c))
             finish(c);
     }
 }
@@ -259,7 +288,7 @@ int main(int argument_count, char **arguments)
 {
     int count = 1, intervals = 1;
     double seconds = 1, rate = 0;
-    for (int option; (option = getopt(argument_count, arguments, "a:p:u:c:d:i:r:t2nsH:")) != -1;) {
+    for (int option; (option = getopt(argument_count, arguments, "a:p:u:c:d:i:r:t2nsH:x:")) != -1;) {
         switch (option) {
         case 'a': address = inet_addr(optarg); break;
         case 'p': port = atoi(optarg); break;
@@ -273,6 +302,10 @@ int main(int argument_count, char **arguments)
         case 'n': reconnects = true; break;
         case 's': resumes = true; break;
         case 'H': headers[header_count++ % MAX_HEADERS] = optarg; break;
+        case 'x':
+            for (unsigned i = 0; i < sizeof protocols / sizeof *protocols; i++)
+                protocol = strcmp(optarg, protocols[i].name) == 0 ? &protocols[i] : protocol;
+            break;
         default: return 2;
         }
     }
