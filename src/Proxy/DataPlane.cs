@@ -265,6 +265,20 @@ public sealed partial class DataPlane : IDisposable
         int KillOn(EventLoop loop) => loop.Frontends.KillSessions(filter, outcome) + loop.Layers.Get<HeldSlots>().Kill(filter);
     }
 
+    /// <summary>Sets or removes bans, and closes the connections that they cover.</summary>
+    public void SetBans(params ImmutableArray<NetworkBan> bans) => ChangeUnlessDisposed(() =>
+    {
+        foreach (var ban in bans)
+        {
+            if (ban.EndUnixMs == BanTable.Lifted)
+                Limits.ClearBanCounts(ban.Network);
+            Guard.Bans.Set(ban);
+        }
+
+        if (bans.Any(ban => ban.EndUnixMs > BanTable.Lifted))
+            _loops.Post((loop, _) => loop.Frontends.Bans.OnBansChanged(Guard));
+    });
+
     public void CloseIdleStreams() => ChangeUnlessDisposed(() => _loops.Run((loop, _) => loop.Frontends.CloseIdleStreams()));
 
     public ImmutableArray<SessionInfo> ListSessions(SessionFilter filter, int max)

@@ -25,8 +25,9 @@ public static class ClientMessages
     /// <summary>Temporarily bans a network on all nodes. The reply is <see cref="AdminMessages.ChangeResult"/>.</summary>
     public sealed record AddBan(IPNetwork Network, TimeSpan Time, string Cause) : IBanQuery;
 
-    /// <summary>Lifts a ban. The reply is <see cref="AdminMessages.ChangeResult"/>.</summary>
-    public sealed record RemoveBan(IPNetwork Network) : IBanQuery;
+    /// <summary>Lifts the bans of a network. The reply is <see cref="AdminMessages.ChangeResult"/>.</summary>
+    /// <param name="Cause">The reason of the only ban to lift; null for all.</param>
+    public sealed record RemoveBan(IPNetwork Network, string? Cause = null) : IBanQuery;
 
     /// <summary>Asks for <see cref="BanTable"/>.</summary>
     public sealed record GetBans : IBanQuery

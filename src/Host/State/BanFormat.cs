@@ -11,12 +11,15 @@ internal sealed class BanFormat() : LineFormat<Ban>("haactors-bans 1")
     protected override string FormatLine(Ban ban) => string.Create(
         CultureInfo.InvariantCulture,
         $"{ban.Network}\t{ban.SetUnixMs}\t{ban.EndUnixMs}\t{(ban.IsLifted ? "lifted" : "banned")}\t{ban.Node}\t{ban.Cause}"
-        + $"{(ban.KeptUnixMs > ban.EndUnixMs ? $"\t{ban.KeptUnixMs}" : "")}");
+        + $"{(ban.KeptUnixMs > ban.EndUnixMs || ban.OriginalUnixMs is not null ? $"\t{ban.KeptUnixMs}" : "")}"
+        + $"{(ban.OriginalUnixMs is null ? "" : $"\t{ban.OriginalUnixMs}")}");
 
     protected override Ban? ParseLine(string line) =>
         line.Split('\t') is [var network, var set, var end, var state, var node, var cause, .. var kept]
             && ParseNumber(set) is { } setMs && ParseNumber(end) is { } endMs && ParseNumber(kept is [] ? end : kept[0]) is { } keptMs
-            && new Ban(network, setMs, endMs, state == "lifted", node, cause) { KeptUnixMs = keptMs } is { IsValid: true } ban ? ban : null;
+            && new Ban(network, setMs, endMs, state == "lifted", node, cause) { KeptUnixMs = keptMs } is { IsValid: true } ban
+            ? ban with { OriginalUnixMs = kept is [_, var original, ..] ? ParseNumber(original) : null }
+            : null;
 
     private static long? ParseNumber(string text) => long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 }

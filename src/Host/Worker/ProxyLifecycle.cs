@@ -49,7 +49,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         Quic = new QuicEndpointSet(control, Workers, Configuration, _options, logger);
         Counters = new CounterState(control, Workers, Listeners, Configuration);
         Log = new LogState(_broker);
-        Shared = new SharedState(control, () => Workers.Current, Configuration, Rates);
+        Shared = new SharedState(control, Workers, Configuration, Rates);
         foreach (var descriptor in inherited?.Descriptors ?? [])
             FileDescriptor.SetCloseOnExec(descriptor);
         if (inherited?.Standby is { } previous)

@@ -4,6 +4,7 @@ using HaActors.Net.Certificates;
 using HaActors.Net.Files;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Limits;
+using HaActors.Net.Traffic.Stats;
 using HaActors.Proxy.Protocol;
 using static HaActors.Proxy.Protocol.WorkerRequest;
 
@@ -12,28 +13,31 @@ namespace HaActors.Host.Worker;
 /// <summary>The objects that the node's actors change directly. The worker has copies, which this class keeps up to date.</summary>
 internal sealed class SharedState
 {
-    private readonly ConcurrentDictionary<IPNetwork, long> _changedBans = [];
+    // Their list must fit into one reply.
+    private const int MaxSweptSessions = 200_000;
+
+    private readonly ConcurrentDictionary<IPNetwork, NetworkBan> _changedBans = [];
+    private readonly ConcurrentDictionary<WorkerProcess, bool> _pendingSweeps = [];
     private readonly ConfigurationState _configuration;
     private readonly SavedRates _rates;
     private CertificateReplacements _accepted = new([], [], []);
     private int _isBanUpdateQueued;
 
-    /// <param name="current">Returns the worker, on the control thread.</param>
-    public SharedState(ControlThread control, Func<WorkerProcess?> current, ConfigurationState configuration, SavedRates rates)
+    public SharedState(ControlThread control, WorkerSet workers, ConfigurationState configuration, SavedRates rates)
     {
         _rates = rates;
         _configuration = configuration;
-        TicketKeys.Changed += () => control.Post(() => SendTicketKeys(current()));
-        Certificates.ChallengesChanged += () => control.Post(() => SendChallenges(current()));
+        TicketKeys.Changed += () => control.Post(() => SendTicketKeys(workers.Current));
+        Certificates.ChallengesChanged += () => control.Post(() => SendChallenges(workers.Current));
         // The certificate service is not an actor, and must learn whether the worker rejects a certificate.
-        Certificates.Changed += () => control.Run(() => SendCertificates(current()));
-        Certificates.RevocationFileChanging += (file, content) => control.Run(() => configuration.ReplaceFile(file, content, current()));
+        Certificates.Changed += () => control.Run(() => SendCertificates(workers.Current));
+        Certificates.RevocationFileChanging += (file, content) => control.Run(() => configuration.ReplaceFile(file, content, workers.Current));
         // A reload or a peer sets thousands of bans in a row, so they are sent in batches, and the caller does not wait.
-        Guard.Bans.Changed += (network, end) =>
+        Guard.Bans.Changed += ban =>
         {
-            _changedBans[network] = end;
+            _changedBans[ban.Network] = ban;
             if (Interlocked.Exchange(ref _isBanUpdateQueued, 1) == 0)
-                control.Post(() => SendChangedBans(current()));
+                control.Post(() => SendChangedBans(workers));
         };
     }
 
@@ -45,7 +49,7 @@ internal sealed class SharedState
 
     public void Replay(WorkerProcess worker)
     {
-        worker.Send(new SetBans([.. Guard.Bans.All().Select(ban => new NetworkBan(ban.Network, ban.EndUnixMs))]));
+        worker.Send(new SetBans([.. Guard.Bans.All()]));
         SendTicketKeys(worker);
         worker.Apply(new SetCertificates(_accepted, FileSnapshot.Empty));
         SendChallenges(worker);
@@ -63,18 +67,34 @@ internal sealed class SharedState
 
     private void SendChallenges(WorkerProcess? worker) => worker?.Send(new SetChallenges([.. Certificates.Challenges?.Challenges ?? []]));
 
-    private void SendChangedBans(WorkerProcess? worker)
+    private void SendChangedBans(WorkerSet workers)
     {
         Volatile.Write(ref _isBanUpdateQueued, 0);
         List<NetworkBan> bans = [];
         foreach (var network in _changedBans.Keys)
         {
-            if (_changedBans.TryRemove(network, out var end))
-                bans.Add(new NetworkBan(network, end));
+            if (_changedBans.TryRemove(network, out var ban))
+                bans.Add(ban);
         }
 
         foreach (var ban in bans.Where(each => each.EndUnixMs == BanTable.Lifted))
             _rates.ClearBanCounts(ban.Network);
-        worker?.Send(new SetBans([.. bans]));
+        workers.Current?.Send(new SetBans([.. bans]));
+        // Without a configuration, the guard does not know the allowed clients yet.
+        if (!_configuration.Exists || !bans.Exists(ban => ban.EndUnixMs > BanTable.Lifted))
+            return;
+        foreach (var old in workers.Old.Where(worker => worker.IsRetired && _pendingSweeps.TryAdd(worker, true)))
+            _ = old.PostAsync(CloseBannedSessions);
+    }
+
+    // An old worker gets no bans, because it may run another release. It accepts no clients, so its sessions are all that a ban affects.
+    private void CloseBannedSessions(WorkerProcess worker)
+    {
+        _pendingSweeps.TryRemove(worker, out _);
+        foreach (var session in worker.CallOr([], new ListSessions(new SessionFilter(), MaxSweptSessions)))
+        {
+            if (Guard.Disconnects(session.Client.Address.GetAddressBytes(), session.Frontend))
+                worker.CallOr(0, new KillSessions(new SessionFilter(session.Id), SessionOutcome.Killed));
+        }
     }
 }

@@ -18,14 +18,15 @@ internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> c
     /// <summary>Stops a worker that never ends the list of counts. It allows for three billion counts.</summary>
     public const int MaxPages = 100_000;
 
-    // Tables cannot fill up while no count changes.
-    private const long IdleSweepMilliseconds = 10_000;
+    // Tables are checked at each poll only for a while after counts have changed.
+    private const long BusyMilliseconds = 3000, IdleSweepMilliseconds = 10_000;
 
     private static readonly TimeSpan RefusalsTimeout = TimeSpan.FromSeconds(1);
 
     private volatile Dictionary<string, ImmutableArray<LimitSettings>> _settings = [];
     private volatile List<LimitSettings> _tracked = [];
     private ImmutableArray<LimitRefusals> _refusals = [];
+    private long _busyUntil;
     private long _sweepAt;
 
     /// <summary>See <c>mask-addresses</c>.</summary>
@@ -106,15 +107,16 @@ internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> c
         var changes = current()?.CallOr([], new WorkerRequest.TakeChangedCounts(), ReplyChecks.CheckCounts) ?? [];
         saved.Add(changes);
         if (!changes.IsEmpty)
-            _sweepAt = 0;
+            _busyUntil = Environment.TickCount64 + BusyMilliseconds;
         return changes;
     }
 
     private ImmutableArray<LimitName> Sweep()
     {
-        if (!HasLimits || Environment.TickCount64 < _sweepAt)
+        var now = Environment.TickCount64;
+        if (!HasLimits || (now >= _busyUntil && now < _sweepAt))
             return [];
-        _sweepAt = Environment.TickCount64 + IdleSweepMilliseconds;
+        _sweepAt = now + IdleSweepMilliseconds;
         saved.Sweep();
         return current()?.CallOr([], new WorkerRequest.SweepCounts()) ?? [];
     }

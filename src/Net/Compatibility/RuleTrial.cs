@@ -62,9 +62,11 @@ public static class RuleTrial
             yield return (KernelFeature.Accept, nft => nft.Run(AcceptScript.Build(denied, flags: "")));
         if (Array.Find(AddressesOf(settings.Vips), address => address.AddressFamily == AddressFamily.InterNetwork) is { } address)
             yield return (KernelFeature.Arp, nft => nft.Run(ArpScript.Build([new(Loopback, $"{address}")], [("other", Servers[0])], "")));
-        var rules = KernelBans.BuildRulesScript([], settings.Frontends.SelectMany(each => each.QuicBinds, (_, bind) => bind.Port));
+        var quicPorts = settings.Frontends.SelectMany(each => each.QuicBinds, (_, bind) => bind.Port);
+        var forwarded = settings.Frontends.RemoveAll(frontend => frontend.Kernel is null);
+        var rules = BanScript.BuildRules(new([1], [.. quicPorts], forwarded, ClientLists.None, BanScript.ClientShapes), resets: false);
         if (!settings.Frontends.IsEmpty)
-            yield return (KernelFeature.Bans, nft => nft.Run(KernelBans.BuildTableScript(flags: "") + rules));
+            yield return (KernelFeature.Bans, nft => nft.Run(BanScript.BuildTable(flags: "") + rules));
 
         ImmutableArray<FrontendSettings> direct = [.. settings.Frontends.Where(frontend => frontend.Kernel is { IsDirect: true })];
         ImmutableArray<FrontendSettings> translated = [.. settings.Frontends.Where(frontend => frontend.Kernel is { IsDirect: false })];

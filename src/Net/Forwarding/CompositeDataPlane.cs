@@ -189,6 +189,8 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
     private void RemoveUnwanted(Func<string, bool> mayClose)
     {
         CloseForwarded(mayClose);
+        // Only now does the guard have the allowed clients of this configuration.
+        Guard.Forwarded = _wanted.Frontends.RemoveAll(frontend => frontend.Kernel is null);
         lock (_order)
             kernel.RetainPools(_wanted.Pools.Keys);
     }
@@ -214,8 +216,6 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
                     failures[frontend.Name] = error;
                 }
             }
-
-            Guard.ForwardedPorts = kernel.Ports;
         }
 
         return failures;
@@ -231,8 +231,6 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
                 kernel.Close(frontend);
                 _forwarded.Remove(frontend);
             }
-
-            Guard.ForwardedPorts = kernel.Ports;
         }
     }
 

@@ -105,9 +105,6 @@ public sealed partial class KernelForwarding : IDisposable
         }
     }
 
-    /// <summary>The ports whose TCP connections are forwarded.</summary>
-    public ImmutableHashSet<int> Ports { get; private set; } = [];
-
     /// <summary>Starts forwarding a frontend, or applies its new settings.</summary>
     /// <exception cref="ListenException">Forwarding cannot be set up. Nothing has changed.</exception>
     public void Open(FrontendSettings frontend)
@@ -277,13 +274,7 @@ public sealed partial class KernelForwarding : IDisposable
 
     /// <summary>Loads the current state into the kernel.</summary>
     /// <returns>Null on success. On failure, returns the error and leaves the previous table in place.</returns>
-    private string? Apply()
-    {
-        if (!_hasInheritedRules)
-            return LoadState();
-        UpdatePorts();
-        return null;
-    }
+    private string? Apply() => _hasInheritedRules ? null : LoadState();
 
     private string? LoadState()
     {
@@ -318,7 +309,6 @@ public sealed partial class KernelForwarding : IDisposable
         }
 
         _script = script;
-        UpdatePorts();
         _usesNat |= startsNat;
         if (_usesNat)
             _states.Add(_forwarding.State);
@@ -337,8 +327,6 @@ public sealed partial class KernelForwarding : IDisposable
         RunConntrackAction(Poll);
         return null;
     }
-
-    private void UpdatePorts() => Ports = [.. OpenFrontends.SelectMany(frontend => frontend.Binds).Select(bind => bind.Port)];
 
     private void EnableLiberalTracking()
     {

@@ -31,6 +31,8 @@ internal sealed class FrontendLoopState(EventLoop loop, SessionLog? log) : IDisp
 
     public LoadShedder Shedder => field ??= new LoadShedder(loop, Pools);
 
+    public BanSweep Bans => field ??= new BanSweep(loop);
+
     public required IdleClients Idle { get; init; }
 
     public QuicListeners Quic { get; } = new();

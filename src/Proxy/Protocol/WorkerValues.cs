@@ -50,9 +50,6 @@ public sealed record ProxyFault(string Type, string Place, string Details)
 /// <param name="Server">Null for a frontend.</param>
 internal sealed record OpenSessions(string Name, string? Server, long Count);
 
-/// <summary>See <see cref="Net.Traffic.Limits.BanTable.Set"/>.</summary>
-internal sealed record NetworkBan(IPNetwork Network, long EndUnixMs);
-
 /// <summary>See <see cref="Proxy.Log.SyslogTarget"/>.</summary>
 internal sealed record SyslogHeader(int Facility, string Tag);
 

@@ -5,7 +5,6 @@ using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Traffic;
-using HaActors.Net.Traffic.Limits;
 using HaActors.Proxy.Broker;
 using HaActors.Proxy.Listening;
 using HaActors.Proxy.Log;
@@ -146,10 +145,7 @@ internal sealed class RequestHandler : IDisposable
                 _plane.Lists.Retain(retain.Conditions, retain.Maps);
                 break;
             case SetBans bans:
-                foreach (var ban in bans.Bans.Where(each => each.EndUnixMs == BanTable.Lifted))
-                    _plane.Limits.ClearBanCounts(ban.Network);
-                foreach (var ban in bans.Bans)
-                    _plane.Guard.Bans.Set(ban.Network, ban.EndUnixMs);
+                _plane.SetBans(bans.Bans);
                 break;
             case SetTicketKeys tickets:
                 var keys = tickets.Keys.Select(TicketKey.Import).OfType<TicketKey>().ToList();

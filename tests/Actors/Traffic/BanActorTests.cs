@@ -32,6 +32,28 @@ public sealed class BanActorTests : ActorTest
         Assert.Equal((true, failure), (result.Accepted, result.Text.Split('\n').ElementAtOrDefault(1)));
     }
 
+    [Theory]
+    [InlineData("login", "abuse")]
+    [InlineData("abuse", "login")]
+    [InlineData(null, null)]
+    public void Removal_lifts_only_the_ban_with_its_reason_or_else_all(string? reason, string? remaining)
+    {
+        _store.Saved.SetResult(null);
+        var actor = StartActor();
+        actor.Tell(new ClientMessages.AddBan(Client, 24 * Hour, "abuse"));
+        Assert.DoesNotContain("another", Expect<AdminMessages.ChangeResult>().Text);
+        actor.Tell(new ClientMessages.AddBan(Client, Hour, "login"));
+        Assert.EndsWith(": abuse", Expect<AdminMessages.ChangeResult>().Text);
+
+        actor.Tell(new ClientMessages.RemoveBan(Client, reason));
+        Assert.True(Expect<AdminMessages.ChangeResult>().Accepted);
+
+        actor.Tell(ClientMessages.GetBans.Instance);
+        Assert.Equal(remaining, Expect<ClientMessages.BanTable>().Rows.SingleOrDefault()?.Cause);
+        // Release 0.12 applies only the latest entry.
+        Assert.Equal(remaining, _store.Bans.MaxBy(ban => ban.SetUnixMs) is { IsRemoval: false } latest ? latest.Cause : null);
+    }
+
     private IActorRef StartActor() => Start(BanActor.Props(Replication, Services.Bans, DataPlane.Guard.Bans, _store));
 
     private sealed class SlowStore : IStateStore<IReadOnlyCollection<Ban>>

@@ -53,7 +53,7 @@ public sealed class TrustedProxyTests : SiteProxyTest
             "b.test" { to = @A, rate-limit = "1/1m" }
             """,
             Trust + "ha.clients.banned = [\"192.0.2.9\", \"127.0.0.1\"]");
-        Plane.Guard.Bans.Set(IPNetwork.Parse("192.0.2.8/32"), long.MaxValue);
+        Plane.Guard.Bans.Set(new(IPNetwork.Parse("192.0.2.8/32"), long.MaxValue));
         (string Url, int Visitor, int Status)[] steps =
         [
             ("a.test/admin", 1, 200), ("a.test/admin", 2, 403), ("b.test/", 1, 200), ("b.test/", 2, 200), ("b.test/", 1, 429),

@@ -63,7 +63,7 @@ public sealed class WorkerReplacementTests : WorkerTest
         await KillWorkerAsync();
         Configure($$"""ha.frontends.added { bind = "{{added}}", mode = http, backend = app }""");
         await Proxy.CloseFrontendAsync("www");
-        Proxy.Guard.Bans.Set(IPNetwork.Parse("192.0.2.0/24"), long.MaxValue);
+        Proxy.Guard.Bans.Set(new(IPNetwork.Parse("192.0.2.0/24"), long.MaxValue));
 
         await RestartWorkerAsync();
 

@@ -1,5 +1,6 @@
 using System.Net;
 using HaActors.Net.Model;
+using HaActors.Net.Traffic.Limits;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Proxy.Tests.Http;
 using HaActors.Tests.Shared;
@@ -256,15 +257,36 @@ public sealed class LimitTests
         using var plane = With(false);
         using var listener = plane.Listen();
         plane.UseServers(listener);
-        plane.Plane.Guard.Bans.Set(IPNetwork.Parse("127.0.0.0/24"), DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds());
+        plane.Plane.Guard.Bans.Set(new(IPNetwork.Parse("127.0.0.0/24"), long.MaxValue));
         using (var banned = plane.Connect())
             banned.ExpectReset();
 
-        plane.Plane.Guard.Bans.Set(IPNetwork.Parse("127.0.0.0/24"), 0);
+        plane.Plane.Guard.Bans.Set(new(IPNetwork.Parse("127.0.0.0/24"), 0));
 
         using var client = plane.Connect();
         client.SendText("hello");
         Accept(listener).Expect("hello");
+    }
+
+    [Theory]
+    [InlineData("127.0.0.0/24", null, true)]
+    [InlineData("127.0.0.0/24", "www", true)]
+    [InlineData("127.0.0.0/24", "other", false)]
+    [InlineData("127.0.1.0/24", null, false)]
+    public void Ban_resets_an_open_connection_unless_it_is_for_another_client_or_frontend(string network, string? limitOn, bool resets)
+    {
+        using var plane = With(false);
+        using var listener = plane.Listen();
+        plane.UseServers(listener);
+        using var client = plane.Connect();
+        using var server = Accept(listener);
+        var ban = new NetworkBan(IPNetwork.Parse(network), long.MaxValue);
+
+        plane.Plane.SetBans(limitOn is null ? ban : ban with { ClosesAllUntil = 0, Frontends = [limitOn] });
+
+        Assert.Equal(resets, plane.Plane.ListSessions(new SessionFilter(), 1).IsEmpty);
+        if (resets)
+            client.ExpectReset();
     }
 
     [Fact]
@@ -273,7 +295,7 @@ public sealed class LimitTests
         using var plane = With(false, new LimitSettings("l", Source, LimitCount.Connections, 0, Hour, Reject));
         using var listener = plane.Listen();
         plane.UseServers(listener);
-        plane.Plane.Guard.Bans.Set(IPNetwork.Parse("127.0.0.1/32"), DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds());
+        plane.Plane.Guard.Bans.Set(new(IPNetwork.Parse("127.0.0.1/32"), long.MaxValue));
         plane.Plane.Guard.ApplyLists(new ClientLists([IPNetwork.Parse("127.0.0.0/8")], [IPNetwork.Parse("127.0.0.1/32")]));
         using (var client = plane.Connect())
         {
@@ -282,7 +304,7 @@ public sealed class LimitTests
         }
 
         plane.Plane.Guard.ApplyLists(new ClientLists([], [IPNetwork.Parse("127.0.0.1/32")]));
-        plane.Plane.Guard.Bans.Set(IPNetwork.Parse("127.0.0.1/32"), 0);
+        plane.Plane.Guard.Bans.Set(new(IPNetwork.Parse("127.0.0.1/32"), 0));
 
         using var banned = plane.Connect();
         banned.ExpectReset();

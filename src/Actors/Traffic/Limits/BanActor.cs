@@ -41,10 +41,9 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
     private DateTimeOffset Now => _time.GetUtcNow();
 
     private string TableFullText =>
-        $"The ban table is full with {_registry.All.Count} networks, so new bans are refused. Raise ha.replication.max-bans and reload.";
+        $"The ban table is full with {_registry.Count} bans, so new bans are refused. Raise ha.replication.max-bans and reload.";
 
-    private IEnumerable<Ban> ActiveBans =>
-        _registry.All.Where(ban => !ban.IsLifted && ban.EndUnixMs > Now.ToUnixTimeMilliseconds()).OrderByDescending(ban => ban.SetUnixMs);
+    private IEnumerable<Ban> ActiveBans => _registry.All.Where(ban => ban.IsActive(Now)).OrderByDescending(ban => ban.SinceUnixMs);
 
     /// <param name="registry">Outlives the actor.</param>
     /// <param name="store">Null if bans are not stored.</param>
@@ -81,7 +80,7 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
 
     private bool Apply(Ban ban)
     {
-        if (_registry.IsFull && _registry.Find(ban.Parsed!.Value) is null)
+        if (!_registry.HasRoomFor(ban))
         {
             if (!_hasDiscarded)
                 ReportLimitReached(_node, TableFullText);
@@ -103,7 +102,11 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
         if (!Apply(ban))
             return false;
 
-        Publish([_registry.Find(ban.Parsed!.Value)!]);
+        var network = ban.Parsed!.Value;
+        var time = ban.SetUnixMs + 1;
+        if (_registry.FindLongest(network, Now) is { } longest && longest.Cause != ban.Cause && longest.EndUnixMs > time)
+            Apply(longest.Repeat(time));
+        Publish([.. _registry.Find(network).Where(each => each.SetUnixMs >= ban.SetUnixMs)]);
         return true;
     }
 
@@ -135,19 +138,18 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
 
         // Ask the peers for the discarded bans only when 10% of the table is free. Otherwise, during a long flood, every free entry would
         // trigger another full copy of their tables.
-        if (_hasDiscarded && _registry.All.Count <= _registry.Capacity * 0.9)
+        if (_hasDiscarded && _registry.Count <= _registry.Capacity * 0.9)
         {
             _hasDiscarded = false;
             RequestFullCopies();
         }
     }
 
-    // Never shortens an existing ban. A client that an operator has banned for longer can still exceed a limit, through connections that it
-    // opened before that ban.
+    // Never shortens the limit's own ban, which may be from settings with a longer time.
     private void BanForLimit(TrafficMessages.BanClient client)
     {
         var ban = _registry.CreateEntry(client.Network, Now, client.Time, _node, client.Cause);
-        if (_registry.Find(client.Network) is not { IsLifted: false } known || known.EndUnixMs < ban.EndUnixMs)
+        if (!_registry.Find(client.Network).Any(known => known.Cause == ban.Cause && !known.IsRemoval && known.EndUnixMs >= ban.EndUnixMs))
             ApplyAndPublish(ban);
     }
 
@@ -161,30 +163,47 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
         }
 
         Log.Info("{0} is banned until {1}: {2}", ban.Network, FormatExpiry(ban), ban.Cause);
-        AcknowledgeWhenSaved($"{ban.Network} is banned until {FormatExpiry(ban)}; existing connections continue");
+        var longer = _registry.FindLongest(command.Network, Now) is { } longest && longest.EndUnixMs > ban.EndUnixMs
+            ? $"; another ban lasts until {FormatExpiry(longest)}: {longest.Cause}"
+            : "";
+        AcknowledgeWhenSaved($"{ban.Network} is banned until {FormatExpiry(ban)}{longer}");
     }
 
     private void Remove(ClientMessages.RemoveBan command)
     {
-        if (_registry.Find(command.Network) is not { IsLifted: false } ban || ban.EndUnixMs <= Now.ToUnixTimeMilliseconds())
+        var ban = _registry.Find(command.Network).Where(each => each.IsActive(Now) && (command.Cause ?? each.Cause) == each.Cause)
+            .MaxBy(each => each.EndUnixMs);
+        if (ban is null)
         {
-            var covering = ActiveBans.FirstOrDefault(each => each.Parsed!.Value.Contains(command.Network.BaseAddress));
-            var text = $"{Networks.Format(command.Network)} is not banned";
-            Sender.Tell(covering is null
-                ? new AdminMessages.ChangeResult(false, text) { IsRedundant = true }
-                : new AdminMessages.ChangeResult(false, $"{text} individually, but {covering.Network} is"));
+            Sender.Tell(DescribeMissing(command));
             return;
         }
 
-        ApplyAndPublish(ban with { SetUnixMs = Math.Max(Now.ToUnixTimeMilliseconds(), ban.SetUnixMs + 1), IsLifted = true, Node = _node });
-        Log.Info("{0} is no longer banned", ban.Network);
-        AcknowledgeWhenSaved($"{ban.Network} is no longer banned");
+        var time = _registry.GetNextTime(command.Network, Now);
+        var removal = ban with { SetUnixMs = time, EndUnixMs = Math.Max(time, ban.EndUnixMs), Node = _node, OriginalUnixMs = null };
+        removal = removal with { KeptUnixMs = Math.Max(removal.EndUnixMs, ban.KeptUnixMs) };
+        ApplyAndPublish(command.Cause is null ? removal with { IsLifted = true } : removal with { EndUnixMs = time });
+        var text = _registry.FindLongest(command.Network, Now) is { } other
+            ? $"{ban.Network} stays banned until {FormatExpiry(other)} for another reason: {other.Cause}"
+            : $"{ban.Network} is no longer banned";
+        Log.Info("{0}", text);
+        AcknowledgeWhenSaved(text);
+    }
+
+    private AdminMessages.ChangeResult DescribeMissing(ClientMessages.RemoveBan command)
+    {
+        var text = $"{Networks.Format(command.Network)} is not banned";
+        if (command.Cause is not null)
+            return new AdminMessages.ChangeResult(false, $"{text} for the reason \"{command.Cause}\"") { IsRedundant = true };
+        return ActiveBans.FirstOrDefault(each => each.Parsed!.Value.Contains(command.Network.BaseAddress)) is { } covering
+            ? new AdminMessages.ChangeResult(false, $"{text} individually, but {covering.Network} is")
+            : new AdminMessages.ChangeResult(false, text) { IsRedundant = true };
     }
 
     private static string FormatExpiry(Ban ban) => DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(ban.EndUnixMs));
 
     private static ClientMessages.BanRow BuildRow(Ban ban) => new(
-        ban.Network, FormatExpiry(ban), DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(ban.SetUnixMs)), ban.Node, ban.Cause);
+        ban.Network, FormatExpiry(ban), DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(ban.SinceUnixMs)), ban.Node, ban.Cause);
 
     private sealed class Save : INodeMessage
     {

@@ -5,34 +5,46 @@ using HaActors.Net.Traffic.Limits;
 namespace HaActors.Actors.Traffic.Limits;
 
 /// <summary>
-/// Holds the latest ban entry for every network from any node, and applies it to the data plane. One per process, so it survives reloads.
-/// Used by one actor at a time.
+/// Holds the latest entry for every network and reason from any node, and applies their combined effect to the data plane. One per process,
+/// so it survives reloads. Used by one actor at a time.
 /// </summary>
 public sealed class BanRegistry
 {
-    private readonly Dictionary<IPNetwork, Ban> _bans = [];
+    // A full table still accepts this many entries for a network that it has, so that an operator can extend a limit's ban.
+    private const int EntriesBeyondCapacity = 4;
 
-    /// <summary>The maximum number of networks. Lowering it removes none.</summary>
+    private readonly Dictionary<IPNetwork, Ban[]> _bans = [];
+
+    /// <summary>The maximum number of entries. Lowering it removes none.</summary>
     public int Capacity { get; set; } = int.MaxValue;
 
-    public bool IsFull => _bans.Count >= Capacity;
+    public int Count { get; private set; }
 
-    /// <summary>All active and lifted bans, unordered.</summary>
-    public IReadOnlyCollection<Ban> All => _bans.Values;
+    public bool IsFull => Count >= Capacity;
+
+    /// <summary>All active and removed bans, unordered.</summary>
+    public IEnumerable<Ban> All => _bans.Values.SelectMany(entries => entries);
 
     /// <summary>A copy of <see cref="All"/>. Unlike the other members, any thread may call it.</summary>
     public Ban[] Copy()
     {
         lock (_bans)
-            return [.. _bans.Values];
+            return [.. All];
     }
 
-    public Ban? Find(IPNetwork network) => _bans.GetValueOrDefault(network);
+    public Ban[] Find(IPNetwork network) => _bans.GetValueOrDefault(network, []);
 
-    /// <summary>Creates a ban entry whose timestamp is later than that of the network's current entry.</summary>
+    /// <summary>Returns the active ban of a network that ends last, or null.</summary>
+    public Ban? FindLongest(IPNetwork network, DateTimeOffset now) =>
+        Find(network).Where(ban => ban.IsActive(now)).MaxBy(ban => ban.EndUnixMs);
+
+    /// <summary>Returns a timestamp that is later than those of the network's entries.</summary>
+    public long GetNextTime(IPNetwork network, DateTimeOffset now) =>
+        Find(network).Select(ban => ban.SetUnixMs + 1).Append(now.ToUnixTimeMilliseconds()).Max();
+
     public Ban CreateEntry(IPNetwork network, DateTimeOffset now, TimeSpan time, string node, string cause)
     {
-        var set = Math.Max(now.ToUnixTimeMilliseconds(), (Find(network)?.SetUnixMs ?? 0) + 1);
+        var set = GetNextTime(network, now);
         return new Ban(
             Networks.Format(network),
             set,
@@ -42,45 +54,70 @@ public sealed class BanRegistry
             cause.Length > Ban.MaxCauseLength ? cause[..Ban.MaxCauseLength] : cause);
     }
 
+    public bool HasRoomFor(Ban ban) => !IsFull || (Find(ban.Parsed!.Value) is [_, ..] known
+        && (known.Length < EntriesBeyondCapacity || known.Any(each => Covers(ban, each) || Covers(each, ban) && !IsLater(ban, each))));
+
     /// <summary>
-    /// Merges an entry if it is newer than the stored entry for its network. The entry is retained until all entries that it replaces have
-    /// expired on every node.
+    /// Merges an entry unless a newer one replaces it. The entry is retained until all entries that it replaces have expired on every node.
     /// </summary>
     /// <returns>False if the entry adds nothing, has expired, or does not fit.</returns>
     public bool TryMerge(Ban ban, BanTable table, DateTimeOffset now)
     {
         var network = ban.Parsed!.Value;
         var known = Find(network);
-        if (ban.KeptUnixMs <= now.ToUnixTimeMilliseconds() || (known is null && IsFull))
+        if (ban.KeptUnixMs <= now.ToUnixTimeMilliseconds() || !HasRoomFor(ban))
             return false;
 
-        if (known is not null && !IsLater(ban, known))
+        if (Array.Find(known, each => Covers(each, ban) && !IsLater(ban, each)) is { } newer)
         {
-            if (ban.KeptUnixMs <= known.KeptUnixMs)
+            if (ban.KeptUnixMs <= newer.KeptUnixMs)
                 return false;
-            _bans[network] = known with { KeptUnixMs = ban.KeptUnixMs };
+            Store(network, [.. known.Except([newer]), newer with { KeptUnixMs = ban.KeptUnixMs }]);
             return true;
         }
 
-        lock (_bans)
-            _bans[network] = ban with { KeptUnixMs = Math.Max(ban.KeptUnixMs, known?.KeptUnixMs ?? 0) };
-        table.Set(network, ban.IsLifted ? BanTable.Lifted : ban.EndUnixMs);
+        var replaced = Array.FindAll(known, each => Covers(ban, each) && IsLater(ban, each));
+        Store(network, [.. known.Except(replaced), ban with { KeptUnixMs = replaced.Append(ban).Max(each => each.KeptUnixMs) }]);
+        table.Set(Combine(network, now, endIfNone: ban.IsRemoval ? BanTable.Lifted : 0));
         return true;
     }
 
     /// <summary>Removes the expired entries.</summary>
     public void RemoveExpired(BanTable table, DateTimeOffset now)
     {
-        foreach (var (network, _) in _bans.Where(entry => entry.Value.KeptUnixMs <= now.ToUnixTimeMilliseconds()).ToList())
+        Predicate<Ban> isExpired = ban => ban.KeptUnixMs <= now.ToUnixTimeMilliseconds();
+        foreach (var (network, entries) in _bans.Where(each => Array.Exists(each.Value, isExpired)).ToList())
         {
-            lock (_bans)
-                _bans.Remove(network);
-            table.Set(network, 0);
+            Store(network, Array.FindAll(entries, ban => !isExpired(ban)));
+            table.Set(Combine(network, now, endIfNone: 0));
         }
     }
 
+    private static bool Covers(Ban ban, Ban other) => ban.IsLifted || (!other.IsLifted && ban.Cause == other.Cause);
+
     // Equal timestamps are ordered by node name, so that every node chooses the same entry.
-    private static bool IsLater(Ban ban, Ban known) => ban.SetUnixMs != known.SetUnixMs
-        ? ban.SetUnixMs > known.SetUnixMs
-        : string.CompareOrdinal(ban.Node, known.Node) > 0;
+    private static bool IsLater(Ban ban, Ban known) => (ban.SinceUnixMs, ban.SetUnixMs).CompareTo((known.SinceUnixMs, known.SetUnixMs))
+        is var order and not 0 ? order > 0 : string.CompareOrdinal(ban.Node, known.Node) > 0;
+
+    private NetworkBan Combine(IPNetwork network, DateTimeOffset now, long endIfNone)
+    {
+        var active = Find(network).Where(ban => ban.IsActive(now)).Select(ban => (ban.Frontend, ban.EndUnixMs)).ToList();
+        return new NetworkBan(network, active.Select(ban => ban.EndUnixMs).Append(endIfNone).Max())
+        {
+            ClosesAllUntil = active.Where(ban => ban.Frontend is null).Select(ban => ban.EndUnixMs).Append(0).Max(),
+            Frontends = [.. active.Select(ban => ban.Frontend).OfType<string>().Distinct()],
+        };
+    }
+
+    private void Store(IPNetwork network, Ban[] entries)
+    {
+        Count += entries.Length - Find(network).Length;
+        lock (_bans)
+        {
+            if (entries.Length == 0)
+                _bans.Remove(network);
+            else
+                _bans[network] = entries;
+        }
+    }
 }

@@ -223,9 +223,9 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         return ApplyChangeAsync("ban", command, $"set for {Durations.Format(duration)}");
     }
 
-    /// <summary>Lifts a ban.</summary>
-    public Task<CommandResult> RemoveBanAsync(string network) => Networks.Parse(network) is { } parsed
-        ? ApplyChangeAsync("ban", new ClientMessages.RemoveBan(parsed), "lifted")
+    /// <summary>Lifts the ban with a reason or, if that is empty, all bans of the network.</summary>
+    public Task<CommandResult> RemoveBanAsync(string network, string reason) => Networks.Parse(network) is { } parsed
+        ? ApplyChangeAsync("ban", new ClientMessages.RemoveBan(parsed, reason.Length == 0 ? null : reason), "lifted")
         : FailureTask($"-network {network}: {NetworkListReader.SyntaxMessage}");
 
     public Task<CommandResult> RetryOrdersAsync() => ApplyChangeAsync("certificate", new AdminMessages.RetryOrders(), "orders retried");

@@ -180,13 +180,16 @@ internal static class Palettes
             [
                 Required("network", "An address, or a network such as 192.0.2.0/24."),
                 Optional("time", "Duration of the ban, such as 10m.", "1h", "1d"),
-                Optional("reason", "Reason for the ban, displayed by ban show."),
+                Optional("reason", "Reason for the ban. It replaces only a ban with the same reason."),
             ],
             run => run.Console.AddBanAsync(run["network"], run["time"], run["reason"]))
         { IsForDeployments = true },
         new("ban", "remove", PbmLevel.Admin, "Unbans an address or a network, which unblocks its clients.",
-            [Required("network", "The address or network, as listed by ban show.")],
-            run => run.Console.RemoveBanAsync(run["network"]))
+            [
+                Required("network", "The address or network, as listed by ban show."),
+                Optional("reason", "Lifts only the ban with this reason. Default: all bans of the network."),
+            ],
+            run => run.Console.RemoveBanAsync(run["network"], run["reason"]))
         { IsForDeployments = true },
 
         Table.Of(GetHealth.Instance, (HealthTable reply) => reply.Rows).ByBackend(row => row.Backend).WithLayout(HealthMatrix.ToTable)

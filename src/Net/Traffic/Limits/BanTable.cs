@@ -14,67 +14,69 @@ public sealed class BanTable
     public const long Lifted = 1;
 
     private readonly Lock _lock = new();
-    /// <summary>
-    /// Raised on the caller's thread when a ban is set, with its expiry in Unix milliseconds. An expiry in the past lifts the ban.
-    /// </summary>
-    public event Action<IPNetwork, long>? Changed;
+    private ImmutableArray<(int Length, ConcurrentDictionary<UInt128, NetworkBan> Bans)> _byLength = [];
 
-    private ImmutableArray<(int Length, ConcurrentDictionary<UInt128, long> Ends)> _byLength = [];
+    /// <summary>Raised on the caller's thread when a ban is set or removed.</summary>
+    public event Action<NetworkBan>? Changed;
 
-    /// <summary>Bans a network until a time, replacing any earlier ban of it.</summary>
-    /// <param name="endUnixMs">Unix milliseconds. A time in the past removes the ban.</param>
-    public void Set(IPNetwork network, long endUnixMs)
+    /// <summary>Replaces any earlier ban of the network.</summary>
+    public void Set(NetworkBan ban)
     {
-        Store(network, endUnixMs);
-        Changed?.Invoke(network, endUnixMs);
+        Store(ban);
+        Changed?.Invoke(ban);
     }
 
-    private void Store(IPNetwork network, long endUnixMs)
-    {
-        var length = Networks.MappedPrefixLength(network);
-        lock (_lock)
-        {
-            var ends = _byLength.FirstOrDefault(each => each.Length == length).Ends;
-            if (endUnixMs <= UnixNow)
-            {
-                ends?.TryRemove(Networks.ToUInt128(network), out _);
-                if (ends is { IsEmpty: true })
-                    _byLength = _byLength.RemoveAll(each => each.Length == length);
-                return;
-            }
+    public NetworkBan? Find(IPNetwork network) => _byLength.FirstOrDefault(each => each.Length == Networks.MappedPrefixLength(network))
+        .Bans?.GetValueOrDefault(Networks.ToUInt128(network));
 
-            if (ends is null)
-                _byLength = _byLength.Add((length, ends = new ConcurrentDictionary<UInt128, long>()));
-            ends[Networks.ToUInt128(network)] = endUnixMs;
-        }
-    }
-
-    /// <summary>Raises the change event again for every ban.</summary>
-    internal void RepublishAll()
-    {
-        foreach (var (network, end) in All())
-            Changed?.Invoke(network, end);
-    }
-
-    /// <summary>All banned networks with their expiry times.</summary>
-    public IEnumerable<(IPNetwork Network, long EndUnixMs)> All() =>
-        _byLength.SelectMany(each => each.Ends, (each, ban) => (Networks.FromUInt128(ban.Key, each.Length - 96, each.Length), ban.Value));
+    public IEnumerable<NetworkBan> All() => _byLength.SelectMany(each => each.Bans, (_, entry) => entry.Value);
 
     /// <param name="address">4 or 16 bytes.</param>
-    public bool Contains(ReadOnlySpan<byte> address)
+    /// <param name="openOn">The frontend of a connection that is already open; null for a new one.</param>
+    public bool Contains(ReadOnlySpan<byte> address, string? openOn = null)
     {
         var byLength = _byLength;
         if (byLength.IsEmpty)
             return false;
         var number = AddressRanges.ToUInt128(address);
-        foreach (var (length, ends) in byLength)
+        foreach (var (length, bans) in byLength)
         {
-            if (ends.TryGetValue(length == 0 ? 0 : number & (UInt128.MaxValue << (128 - length)), out var end) && end > UnixNow)
+            if (bans.TryGetValue(length == 0 ? 0 : number & (UInt128.MaxValue << (128 - length)), out var ban)
+                && (openOn is null || ban.Frontends.Contains(openOn) ? ban.EndUnixMs : ban.ClosesAllUntil) > UnixNow)
+            {
                 return true;
+            }
         }
 
         return false;
     }
 
+    /// <summary>Raises the change event again for every ban.</summary>
+    internal void RepublishAll()
+    {
+        foreach (var ban in All())
+            Changed?.Invoke(ban);
+    }
+
     private static long UnixNow => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+
+    private void Store(NetworkBan ban)
+    {
+        var length = Networks.MappedPrefixLength(ban.Network);
+        lock (_lock)
+        {
+            var bans = _byLength.FirstOrDefault(each => each.Length == length).Bans;
+            if (ban.EndUnixMs <= UnixNow)
+            {
+                bans?.TryRemove(Networks.ToUInt128(ban.Network), out _);
+                if (bans is { IsEmpty: true })
+                    _byLength = _byLength.RemoveAll(each => each.Length == length);
+                return;
+            }
+
+            if (bans is null)
+                _byLength = _byLength.Add((length, bans = new ConcurrentDictionary<UInt128, NetworkBan>()));
+            bans[Networks.ToUInt128(ban.Network)] = ban;
+        }
+    }
 }

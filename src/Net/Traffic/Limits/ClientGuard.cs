@@ -19,8 +19,8 @@ public sealed class ClientGuard
     /// <summary>The UDP ports with HTTP/3.</summary>
     public ImmutableHashSet<int> QuicPorts { get; internal set; } = [];
 
-    /// <summary>The ports of frontends whose connections the kernel forwards.</summary>
-    public ImmutableHashSet<int> ForwardedPorts { get; internal set; } = [];
+    /// <summary>The frontends of mode kernel.</summary>
+    public ImmutableArray<FrontendSettings> Forwarded { get; internal set; } = [];
 
     /// <summary>Applies the allow and ban lists.</summary>
     public void ApplyLists(ClientLists lists)
@@ -34,6 +34,9 @@ public sealed class ClientGuard
     /// <param name="address">4 or 16 bytes.</param>
     internal bool IsBanned(ReadOnlySpan<byte> address) =>
         (_lists.Banned.Contains(address) || Bans.Contains(address)) && !IsAllowed(address);
+
+    /// <summary>True if a temporary ban ends the client's open connections to a frontend.</summary>
+    internal bool Disconnects(ReadOnlySpan<byte> address, string frontend) => Bans.Contains(address, frontend) && !IsAllowed(address);
 
     /// <summary>True if the client is exempt from limits and bans.</summary>
     internal bool IsAllowed(ReadOnlySpan<byte> address) => _lists.Allowed.Contains(address);

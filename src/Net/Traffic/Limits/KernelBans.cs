@@ -1,8 +1,6 @@
 using System.Collections.Concurrent;
-using System.Globalization;
+using System.Collections.Immutable;
 using System.Net;
-using System.Net.Sockets;
-using System.Text;
 using HaActors.Net.Link;
 using HaActors.Net.Link.Nftables;
 using Microsoft.Extensions.Logging;
@@ -10,33 +8,31 @@ using Microsoft.Extensions.Logging;
 namespace HaActors.Net.Traffic.Limits;
 
 /// <summary>
-/// Makes the kernel drop new connections from banned clients to frontend ports, using an nftables table that is created at the first ban.
-/// It handles single IPv4 addresses and IPv6 /64 networks, which are the two forms in which client limits ban a client. The event loops
-/// reject all other banned clients. Runs on its own thread.
+/// Makes the kernel enforce bans, using an nftables table that is created at the first ban: completely for frontends of mode kernel, and
+/// for the proxy's ports the new connections of single clients. The event loops enforce the rest. Runs on its own thread.
 /// </summary>
 public sealed partial class KernelBans : IDisposable
 {
     /// <summary>The table's name, in the inet family.</summary>
     public const string Table = "haactors_bans";
 
-    private const int Length4 = 32;
-    private const int Length6 = 64;
-
-    // A year, the longest ban. While the clock is decades behind, nftables would reject the remaining time of a stored ban.
-    private const long MaxTimeoutSeconds = 365 * 24 * 3600;
-
     // The maximum number of elements per transaction.
     private const int MaxBatchSize = 1000;
+
+    // Bans that follow each other closely share a transaction.
+    private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly Nft _nft;
     private readonly ClientGuard _guard;
     private readonly KernelStateMonitor _states;
     private readonly ILogger _logger;
-    private readonly ConcurrentQueue<(IPNetwork Network, long EndUnixMs)> _changes = new();
+    private readonly ConcurrentQueue<IPNetwork> _changes = new();
     private readonly ManualResetEventSlim _stop = new(false, spinCount: 0);
-    private readonly ManualResetEventSlim _isNeeded = new(false, spinCount: 0);     // set by the first ban, and on disposal
+    private readonly ManualResetEventSlim _isNeeded = new(false, spinCount: 0);     // set by each ban, and on disposal
     private readonly Thread _thread;
-    private string _rules = "";
+    private ImmutableHashSet<BanShape> _shapes = BanScript.ClientShapes;
+    private BanRules? _rules;
+    private bool _forwards;     // true from the first frontend of mode kernel
     private bool _hasTable;
     private bool _isDisabled;
 
@@ -69,21 +65,26 @@ public sealed partial class KernelBans : IDisposable
         _isNeeded.Dispose();
     }
 
-    private void OnBanChanged(IPNetwork network, long endUnixMs)
+    private void OnBanChanged(NetworkBan ban)
     {
-        if (_isDisabled || network.PrefixLength != (network.BaseAddress.AddressFamily == AddressFamily.InterNetwork ? Length4 : Length6))
+        if (_isDisabled)
             return;
-        _changes.Enqueue((network, endUnixMs));
+        _changes.Enqueue(ban.Network);
         _isNeeded.Set();
     }
 
     private void Run()
     {
         _isNeeded.Wait();
-        while (!_stop.Wait(KernelStateMonitor.Interval) && !_isDisabled)
+        while (!_isDisabled && !_stop.IsSet)
         {
-            if (TryEnsureTable() && TryUpdatePorts() && TryApplyChanges())
+            _isNeeded.Reset();
+            // An inherited table stays until the frontends are known.
+            var hasFrontends = _hasTable || !_guard.Ports.IsEmpty || !_guard.Forwarded.IsEmpty;
+            if (hasFrontends && TryEnsureTable() && TryApplyChanges())
                 _states.Check();
+            if (!_stop.Wait(MinInterval))
+                _isNeeded.Wait(KernelStateMonitor.Interval);
         }
 
         _changes.Clear();
@@ -93,7 +94,7 @@ public sealed partial class KernelBans : IDisposable
     {
         if (_hasTable)
             return true;
-        if (_nft.Run(BuildTableScript(_nft.Flags)) is { } error)
+        if (_nft.Run(BanScript.BuildTable(_nft.Flags)) is { } error)
             return Disable(error);
         _hasTable = true;
         if (!_nft.OwnsTables)
@@ -101,40 +102,61 @@ public sealed partial class KernelBans : IDisposable
         return true;
     }
 
-    private bool TryUpdatePorts()
+    private bool TryUpdateRules()
     {
-        var rules = BuildRulesScript(_guard.Ports.Union(_guard.ForwardedPorts), _guard.QuicPorts);
+        var rules = new BanRules(_guard.Ports, _guard.QuicPorts, _guard.Forwarded, _guard.Lists, _shapes);
         if (rules == _rules)
             return true;
-        if (_nft.Run(rules) is { } error)
+        if (_nft.Run(BanScript.BuildRules(rules, resets: true)) is not null
+            && _nft.Run(BanScript.BuildRules(rules, resets: false)) is { } error)
+        {
             return Disable(error);
+        }
+
         _rules = rules;
         return true;
     }
 
     private bool TryApplyChanges()
     {
-        while (!_changes.IsEmpty)
+        if (!_forwards && !_guard.Forwarded.IsEmpty)
         {
-            var changes = new List<(IPNetwork, long)>();
-            while (changes.Count < MaxBatchSize && _changes.TryDequeue(out var change))
-                changes.Add(change);
-            if (_nft.Run(BuildElementsScript(changes, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), _guard)) is { } error)
-                return Disable(error);
+            _forwards = true;
+            EnqueueAll();
         }
 
+        do
+        {
+            var bans = new List<NetworkBan>();
+            while (bans.Count < MaxBatchSize && _changes.TryDequeue(out var network))
+                bans.Add(_guard.Bans.Find(network) ?? new NetworkBan(network, 0));
+            if (_forwards)
+                _shapes = bans.Aggregate(_shapes, (shapes, ban) => shapes.Add(BanShape.Of(ban.Network)));
+            if (!TryUpdateRules())
+                return false;
+            var script = BanScript.BuildElements(bans, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), _guard, _forwards);
+            if (script.Length > 0 && _nft.Run(script) is { } error)
+                return Disable(error);
+        }
+        while (!_changes.IsEmpty);
+
         return true;
+    }
+
+    private void EnqueueAll()
+    {
+        foreach (var ban in _guard.Bans.All())
+            _changes.Enqueue(ban.Network);
     }
 
     /// <summary>Recreates the table after another program has removed it, and adds all current bans again.</summary>
     private string? RestoreTable()
     {
-        _rules = "";
-        if (_nft.Run(BuildTableScript(_nft.Flags)) is { } error)
+        _rules = null;
+        if (_nft.Run(BanScript.BuildTable(_nft.Flags)) is { } error)
             return error;
-        foreach (var (network, end) in _guard.Bans.All())
-            OnBanChanged(network, end);
-        return TryUpdatePorts() && TryApplyChanges() ? null : "nftables rejected the set elements";
+        EnqueueAll();
+        return TryApplyChanges() ? null : "nftables rejected the set elements";
     }
 
     private bool Disable(string error)
@@ -145,62 +167,6 @@ public sealed partial class KernelBans : IDisposable
         if (_nft.FindObstacle() is null)
             _states.ReportFeature(KernelFeature.Bans, _nft.AddVersions(error));
         return false;
-    }
-
-    /// <summary>The script that creates the table without any bans or rules.</summary>
-    internal static string BuildTableScript(string flags) => $$"""
-        add table inet {{Table}}{{flags}}
-        delete table inet {{Table}}
-        add table inet {{Table}}{{flags}}
-        add set inet {{Table}} ports { type inet_service; }
-        add set inet {{Table}} clients4 { type ipv4_addr; flags timeout; }
-        add set inet {{Table}} clients6 { type ipv6_addr; flags timeout; }
-        add chain inet {{Table}} in { type filter hook prerouting priority -300; policy accept; }
-
-        """;
-
-    /// <summary>The script that replaces the rules. They drop only what begins a connection: a SYN, or QUIC's Initial packet.</summary>
-    internal static string BuildRulesScript(IEnumerable<int> tcpPorts, IEnumerable<int> quicPorts)
-    {
-        List<string> lines = [$"flush chain inet {Table} in", $"flush set inet {Table} ports"];
-        List<string> openings = ["tcp flags & (syn | ack) == syn tcp dport @ports"];
-        if (string.Join(", ", tcpPorts.Order()) is { Length: > 0 } tcp)
-            lines.Add($"add element inet {Table} ports {{ {tcp} }}");
-        if (string.Join(", ", quicPorts.Distinct().Order()) is { Length: > 0 } udp)
-            openings.Add($"udp dport {{ {udp} }} @th,64,8 & 0xb0 == 0x80");
-        foreach (var opening in openings)
-        {
-            lines.Add($"add rule inet {Table} in {opening} ip saddr @clients4 counter drop");
-            lines.Add($"add rule inet {Table} in {opening} ip6 saddr & ffff:ffff:ffff:ffff:: @clients6 counter drop");
-        }
-
-        return $"{string.Join('\n', lines)}\n";
-    }
-
-    /// <summary>
-    /// Builds the nftables script for one transaction. The script adds each client, deletes it, and adds it again with its new timeout. The
-    /// first add ensures that the delete cannot fail.
-    /// </summary>
-    internal static string BuildElementsScript(IEnumerable<(IPNetwork Network, long EndUnixMs)> changes, long nowUnixMs, ClientGuard guard)
-    {
-        var text = new StringBuilder();
-        foreach (var (network, end) in changes)
-        {
-            var set = network.BaseAddress.AddressFamily == AddressFamily.InterNetwork ? "clients4" : "clients6";
-            text.Append(
-                CultureInfo.InvariantCulture,
-                $"add element inet {Table} {set} {{ {network.BaseAddress} }}\n"
-                + $"delete element inet {Table} {set} {{ {network.BaseAddress} }}\n");
-            if (end > nowUnixMs && !guard.IsAllowed(network.BaseAddress.GetAddressBytes()))
-            {
-                var seconds = Math.Clamp((end - nowUnixMs) / 1000, 1, MaxTimeoutSeconds);
-                text.Append(
-                    CultureInfo.InvariantCulture,
-                    $"add element inet {Table} {set} {{ {network.BaseAddress} timeout {seconds}s }}\n");
-            }
-        }
-
-        return text.ToString();
     }
 
     [LoggerMessage(LogLevel.Information, "Cannot enforce bans in the kernel, so the proxy rejects banned clients itself: {Reason}")]
