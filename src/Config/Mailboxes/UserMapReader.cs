@@ -34,7 +34,7 @@ internal sealed class UserMapReader(MailboxRules rules, HostNames hosts)
 
         reading.RecordList(file.Path, file.Text, FileEncodings.CommentAfterWords());
         var errors = 0;
-        foreach (var line in reading.ReadFile(file, name => InputFile.ReadLines(name)) ?? [])
+        foreach (var line in reading.ReadFile(file, name => InputFile.ReadLines(RejectOversized(name, rules, hosts))) ?? [])
         {
             if (TryAdd(line) is { } rule && ++errors <= MaxErrors)
                 reading.Fail(file.Path, line.Text, rule, $"{file.Text}:{line.Number}");
@@ -83,5 +83,21 @@ internal sealed class UserMapReader(MailboxRules rules, HostNames hosts)
         if (_entries.TryAdd(hash, host))
             _lineNumbers[hash] = line.Number;
         return _entries[hash] == host ? null : $"must not contradict line {_lineNumbers[hash]}, which names {_entries[hash]}{MergeAdvice}";
+    }
+
+    // Reading a map with millions of lines would take a gigabyte. Repeated lines are no entries, so counting lines is not enough.
+    private static string RejectOversized(string file, MailboxRules rules, HostNames hosts)
+    {
+        var trial = new UserMapReader(rules, hosts);
+        var errors = 0;
+        return FilePreview.Any(file, line => line.Number > UserMap.MaxEntries) && FilePreview.Any(file, IsBeyondLimit)
+            ? throw new InputFileException(file, $"a map must have at most {UserMap.MaxEntries} entries; use @DOMAIN", InputFault.TooLarge)
+            : file;
+
+        bool IsBeyondLimit(FileLine line)
+        {
+            errors += trial.TryAdd(line) is null ? 0 : 1;
+            return trial._entries.Count + errors > UserMap.MaxEntries;
+        }
     }
 }

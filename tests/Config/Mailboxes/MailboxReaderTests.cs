@@ -97,6 +97,19 @@ public sealed class MailboxReaderTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
+    public void Oversized_map_is_refused_before_its_end_is_read_but_repeated_lines_are_no_entries()
+    {
+        using var files = new TempFiles();
+        var numbers = Enumerable.Range(0, UserMap.MaxEntries + 1);
+        var large = files.Write("large", string.Concat(numbers.Select(i => $"u{i} 10.77.0.21\n")) + "\0");
+        var repeated = files.Write("repeated", string.Concat(numbers.Select(_ => "ann 10.77.0.21\n")));
+
+        Assert.Contains("at most 200000 entries", TestConfig.ReadSingleError($"{Shared}ha.mailboxes.map = \"{large}\"").Rule);
+        Assert.NotNull(TestConfig.ReadValid($"{Shared}ha.mailboxes.map = \"{repeated}\"").Services.Mailboxes);
+    }
+
+    [Fact]
     public void Socketmap_is_refused_with_the_lines_that_replace_it()
     {
         const string old = "ha.mailboxes.socketmap { listen = \"10.77.0.100:8024\", allow = [10.77.0.5], recipient-delimiter = \"-\" }";
