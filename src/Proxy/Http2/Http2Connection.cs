@@ -22,6 +22,7 @@ internal abstract class Http2Connection : Http2Sender
     private readonly HeaderBlock _block;
     private readonly HpackDecoder _decoder = new(TableSize);
     private int[]? _recentlyClosed;     // streams that the peer may not yet know are closed; created on first use
+    private List<Http2Stream>? _collecting;
     private int _closedCount;
     private bool _goAwaySent;
     private int _goAwayStream;      // a later GOAWAY must not name a higher one (RFC 9113 section 6.8)
@@ -112,7 +113,21 @@ internal abstract class Http2Connection : Http2Sender
         if (HasPendingOutput && Socket.Writable)
             ScheduleFlush();
         var state = HasFailed ? FrameReadResult.Failed : _input.Read(Socket);
+        while (_collecting is [.., var stream])
+        {
+            _collecting.RemoveAt(_collecting.Count - 1);
+            stream.DeliverCollected();
+        }
+
         return IsBroken ? FrameReadResult.Broken : state;
+    }
+
+    /// <summary>Lets a client's stream collect its data until the end of this <see cref="Read"/>.</summary>
+    public bool TryDefer(Http2Stream stream)
+    {
+        if (IsPeerClient && !(_collecting ??= []).Contains(stream))
+            _collecting.Add(stream);
+        return IsPeerClient;
     }
 
     /// <summary>Ends the connection and all its streams.</summary>
@@ -128,6 +143,7 @@ internal abstract class Http2Connection : Http2Sender
                 stream.Close(abort: true);
         }
 
+        _collecting?.Clear();
         _input.Clear();
         _block.Clear();
         _decoder.Reset();

@@ -24,6 +24,9 @@ internal interface IStreamOwner : IFaultScope
 internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner)
     : MessageProtocol(isPersistent: false, usesChunkedCoding: false, supportsRefusal: true), IStreamChannel
 {
+    // One more frame then fills a bulk buffer.
+    private const int MaxCollected = LoopMemory.BulkBufferSize - FrameHeader.DefaultMaxFrameSize;
+
     private StreamInput _input = new(memory);
     private StreamOutput _output;
     private long _remainingBody;         // negative if the body length is unknown
@@ -141,9 +144,19 @@ internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner)
             Parent.WriteFrame(FrameType.Ping, 0, length: 8);
         _input.AddData(bytes, isEnd);
         Parent.CountUnread(count);
-        if (count > 0 || isEnd)
+        // Each send to a server costs a packet, so the frames of an upload wait for those that the same read has brought.
+        if (count > 0 && _remainingBody > 0 && _input.UnreadBody <= MaxCollected && Parent.TryDefer(this))
+            _input.QueueUnreadBytes();
+        else if (count > 0 || isEnd)
             Notify(EpollEvents.In);
         return Http2Error.None;
+    }
+
+    /// <summary>Notifies the owner of the data that <see cref="ReceiveData"/> has collected.</summary>
+    public void DeliverCollected()
+    {
+        if (Id != 0 && _input.UnreadBody > 0)
+            Notify(EpollEvents.In);
     }
 
     /// <summary>Delivers the trailers to the owner, which ends the message.</summary>

@@ -351,7 +351,9 @@ internal sealed partial class Pump
     /// <summary>Reads a long run of bytes that need no parsing into the backlog. Returns false if the pump must copy instead.</summary>
     private bool TryReadInBulk()
     {
-        if (_fullReads < BulkAfterFullReads || _input.OpaqueBytes < MinSpliceLength || !IsVerbatim || Source.IsStream || Replay is not null)
+        if (_fullReads < BulkAfterFullReads || _input.OpaqueBytes < MinSpliceLength || !IsVerbatim || Replay is not null)
+            return false;
+        if (Source.IsStream && (_input.Framing != BodyFraming.Length || _sink is not { IsStream: false }))
             return false;
         if (Source.Codec is not null || _sink?.Codec is not null)
             return false;
@@ -381,7 +383,7 @@ internal sealed partial class Pump
             return;
         }
 
-        if (received < MinSpliceResult)
+        if (received < MinSpliceResult && !Source.IsStream)
             _fullReads = 0;
         Source.LastActive = Source.Loop.Now;
         _moved += received;
