@@ -1,4 +1,4 @@
-// Servers that cost less than the proxy before them: IMAP that accepts every command, and HTTP that reads a whole upload before it responds.
+// Servers that cost less than a proxy: IMAP that accepts every command, and HTTP that reads a whole upload before it responds.
 //
 // usage: server imap|upload PORT
 #define _GNU_SOURCE

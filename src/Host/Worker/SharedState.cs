@@ -31,7 +31,8 @@ internal sealed class SharedState
         Certificates.ChallengesChanged += () => control.Post(() => SendChallenges(workers.Current));
         // The certificate service is not an actor, and must learn whether the worker rejects a certificate.
         Certificates.Changed += () => control.Run(() => SendCertificates(workers.Current));
-        Certificates.RevocationFileChanging += (file, content) => control.Run(() => configuration.ReplaceFile(file, content, workers.Current));
+        Certificates.RevocationFileChanging += (file, content) =>
+            control.Run(() => configuration.ReplaceFile(file, content, workers.Current));
         // A reload or a peer sets thousands of bans in a row, so they are sent in batches, and the caller does not wait.
         Guard.Bans.Changed += ban =>
         {

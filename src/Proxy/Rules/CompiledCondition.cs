@@ -176,7 +176,8 @@ internal abstract class CompiledCondition
         public override bool Evaluate(in MessageView message)
         {
             var source = message.Source;
-            return rates.Get(AddressRanges.ToUInt128(source.AddressBytes), message.Now) + (message.Client.Trace?.CountIn(rates) ?? 0) > above;
+            var client = AddressRanges.ToUInt128(source.AddressBytes);
+            return rates.Get(client, message.Now) + (message.Client.Trace?.CountIn(rates) ?? 0) > above;
         }
     }
 
@@ -190,7 +191,8 @@ internal abstract class CompiledCondition
         public override bool Evaluate(in MessageView message)
         {
             var source = message.Source;
-            return open.GetCount(AddressRanges.ToUInt128(source.AddressBytes)) + Math.Min(message.Client.Trace?.CountIn(open) ?? 0, 1) > above;
+            var client = AddressRanges.ToUInt128(source.AddressBytes);
+            return open.GetCount(client) + Math.Min(message.Client.Trace?.CountIn(open) ?? 0, 1) > above;
         }
     }
 

@@ -20,7 +20,7 @@ public sealed class BanActorTests : ActorTest
     public void Ban_command_is_acknowledged_only_after_the_save_has_finished(bool lifts, string? failure)
     {
         var actor = StartActor();
-        actor.Tell(new TrafficMessages.BanClient(Client, Hour, "limit"));
+        actor.Tell(new TrafficMessages.BanClient(Client, Hour, "test"));
 
         actor.Tell(lifts ? new ClientMessages.RemoveBan(Client) : new ClientMessages.AddBan(Client, Hour, "test"));
         actor.Tell(ClientMessages.GetBans.Instance);
