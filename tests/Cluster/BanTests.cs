@@ -86,8 +86,8 @@ public sealed class BanTests
     private static async Task BanAsync(TestNode node, string client, TimeSpan time) =>
         Assert.True((await node.AskAsync<AdminMessages.ChangeResult>(new ClientMessages.AddBan(Network(client), time, "test"))).Accepted);
 
-    /// <summary>Returns the expiry time of each banned client.</summary>
+    /// <summary>Returns the latest expiry time of each banned client.</summary>
     private static async Task<Dictionary<string, string>> BansAsync(TestNode node) =>
-        (await node.AskAsync<ClientMessages.BanTable>(ClientMessages.GetBans.Instance)).Rows.ToDictionary(
-            row => row.Network, row => row.Until);
+        (await node.AskAsync<ClientMessages.BanTable>(ClientMessages.GetBans.Instance)).Rows.GroupBy(row => row.Network)
+            .ToDictionary(bans => bans.Key, bans => bans.Max(row => row.Until)!);
 }

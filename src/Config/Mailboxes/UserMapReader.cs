@@ -34,7 +34,7 @@ internal sealed class UserMapReader(MailboxRules rules, HostNames hosts)
 
         reading.RecordList(file.Path, file.Text, FileEncodings.CommentAfterWords());
         var errors = 0;
-        foreach (var line in reading.ReadFile(file, name => InputFile.ReadLines(RejectOversized(name, rules, hosts))) ?? [])
+        foreach (var line in reading.ReadFile(file, name => InputFile.ReadLines(RejectOversized(name))) ?? [])
         {
             if (TryAdd(line) is { } rule && ++errors <= MaxErrors)
                 reading.Fail(file.Path, line.Text, rule, $"{file.Text}:{line.Number}");
@@ -86,7 +86,7 @@ internal sealed class UserMapReader(MailboxRules rules, HostNames hosts)
     }
 
     // Reading a map with millions of lines would take a gigabyte. Repeated lines are no entries, so counting lines is not enough.
-    private static string RejectOversized(string file, MailboxRules rules, HostNames hosts)
+    private string RejectOversized(string file)
     {
         var trial = new UserMapReader(rules, hosts);
         var errors = 0;
