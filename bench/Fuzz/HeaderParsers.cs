@@ -84,7 +84,7 @@ internal sealed class HeaderParsers
         Invariant.Require(!found.ContainsAny(";\r\n"u8));
         var path = Math.Min(found.Length, 9);
         for (ReadOnlySpan<byte> rest = value; Cookies.TryReadNext(ref rest, out var pair);)
-            path += IgnoredCookies.Contains(_backend, pair) ? 10_000 : 10;
+            path += Credentials.IsIgnoredCookie(_backend, pair) ? 10_000 : 10;
         return path;
     }
 

@@ -17,6 +17,7 @@ internal static partial class CacheReader
             ? !ReferenceConf.IsDefault(backend.Find("cache"))
             : section.GetBool("enabled");
         var cookies = section.GetList("ignore-cookies");
+        var headers = section.GetList("ignore-headers");
         var settings = new CacheSettings
         {
             MaxSize = section.GetSize("max-size", 64 << 10, 1L << 40),
@@ -27,6 +28,7 @@ internal static partial class CacheReader
             StaleIfError = section.GetDuration("stale-if-error", TimeSpan.Zero, MaxTime),
             LockTimeout = section.GetDuration("lock-timeout", TimeSpan.FromMilliseconds(10), TimeSpan.FromHours(1)),
             IgnoredCookies = cookies.IsEmpty ? [] : [.. cookies.Select(name => ReadCookieName(section, name))],
+            IgnoredHeaders = headers.IsEmpty ? [] : [.. headers.Select(name => ReadHeaderName(section, name))],
         };
         section.RejectUnknownKeys();
         if (backend.GetText("root").Length == 0 || (StaticFolderReader.AllowsServers(backend) && backend.FindOwn("cache") is not null))
@@ -38,11 +40,20 @@ internal static partial class CacheReader
 
     private static string ReadCookieName(Section section, ConfigScalar name)
     {
-        if (!CookiePattern().IsMatch(name.Text))
+        if (!NamePattern().IsMatch(name.Text))
             section.Reading.Fail(name, "must be the name of a cookie, such as _gid, or the start of names followed by *, such as \"_ga*\"");
         return name.Text;
     }
 
+    private static string ReadHeaderName(Section section, ConfigScalar name)
+    {
+        if (!NamePattern().IsMatch(name.Text))
+            section.Reading.Fail(name, "must be the name of a header, such as X-Site-Key, or the start of names followed by *");
+        else if (name.Text.ToLowerInvariant() is "authorization" or "proxy-authorization" or "cookie")
+            section.Reading.Fail(name, "always counts as a credential. For cookies, write ignore-cookies");
+        return name.Text;
+    }
+
     [GeneratedRegex(@"^[A-Za-z0-9!#$%&'+.^_`|~-]+\*?\z")]
-    private static partial Regex CookiePattern();
+    private static partial Regex NamePattern();
 }

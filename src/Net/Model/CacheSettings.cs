@@ -28,4 +28,7 @@ public sealed record CacheSettings
 
     /// <summary>The names of cookies on which no response depends. A final * stands for any rest of a name.</summary>
     public ImmutableArray<string> IgnoredCookies { get; init; } = [];
+
+    /// <summary>Likewise, the request headers that are named like keys or tokens, but identify no user.</summary>
+    public ImmutableArray<string> IgnoredHeaders { get; init; } = [];
 }

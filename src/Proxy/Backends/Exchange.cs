@@ -35,6 +35,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
 {
     private StickLookup? _stick;    // created for the first backend with a stick table
     private List<LoopServer>? _tried;   // the servers that a retry avoids; created for the first retry
+    private LoopServer? _reached;       // has begun to work on the request, and does not get it again
     private RequestFailover? _failover;     // created for the first backend with server-failover
     private SocketName[]? _source;  // a single element, created for the first log line that needs it
     private RequestHost? _host;     // created for the first backend with sni-from-host
@@ -161,6 +162,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         _attempts = 0;
         IsResent = _wasRefused = false;
         _tried?.Clear();
+        _reached = null;
         bound ??= reuse?.Private.FindPinnedServer(Backend!) ?? _stick?.Server;
         _usesFailover = Backend!.FailoverPolicy is not null;
         if (_usesFailover)
@@ -288,6 +290,8 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
             case NextAttempt.FailOver:
                 ReleaseSlot();
                 (_tried ??= []).Add(failed);
+                if (failure != AttemptFailure.NotConnected)
+                    _reached = failed;
                 _lastFailure = outcome;
                 SelectWithFailover();
                 break;
@@ -403,6 +407,8 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         State = ExchangeState.Holding;
         _attempts = 0;
         _tried?.Clear();
+        if (_reached is not null)
+            _tried!.Add(_reached);
         failover.OnHeld();
         SetTimer(RequestFailover.HoldIntervalMilliseconds);
     }

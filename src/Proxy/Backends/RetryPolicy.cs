@@ -1,4 +1,5 @@
 using HaActors.Net.Model;
+using HaActors.Net.Native.Network;
 using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Proxy.Backends;
@@ -52,6 +53,9 @@ internal static class RetryPolicy
     /// </summary>
     public const long PauseMilliseconds = 1000;
 
+    // A close that crosses the request arrives after one round trip. A server that closes later has had the request for a while.
+    private const long MaxCrossingMilliseconds = 250;
+
     /// <param name="status">Only for <see cref="AttemptFailure.Status"/>.</param>
     public static NextAttempt Decide(Exchange exchange, LoopBackend backend, AttemptFailure failure, int status)
     {
@@ -64,8 +68,10 @@ internal static class RetryPolicy
                 return NextAttempt.Reconnect;
             case AttemptFailure.NotConnected:
                 return failover is { RetriesConnections: true } ? NextAttempt.FailOver : configured;
-            case AttemptFailure.Closed when failover?.TryBeginRepeat() == true:
-                return CanMove(exchange, backend) ? NextAttempt.FailOver : NextAttempt.Reconnect;
+            case AttemptFailure.Closed when CanMove(exchange, backend) && failover?.TryBeginRepeat() == true:
+                return NextAttempt.FailOver;
+            case AttemptFailure.Closed when WasResetUnread(exchange) && failover?.TryBeginRepeat() == true:
+                return NextAttempt.Reconnect;
             // After 500 or 504, the application has probably run the request.
             case AttemptFailure.Status when status is 502 or 503 && CanMove(exchange, backend) && failover?.TryBeginRepeat() == true:
                 return NextAttempt.FailOver;
@@ -73,6 +79,10 @@ internal static class RetryPolicy
                 return exchange.Reuse is { IsIdempotent: true } && IsInRetryOn(backend, failure, status) ? configured : NextAttempt.None;
         }
     }
+
+    /// <summary>True if a connection that has just closed was reused, and its server has not begun to work on the request.</summary>
+    public static bool IsStale(Exchange exchange) => exchange.Connection is { Uses: > 0 } connection
+        && (HasJustSent(exchange) || (!connection.IsStream && Sockets.UnacknowledgedBytes(connection.Fd) > 0));
 
     /// <summary>True if a request whose host name a server has refused may try another. No server is tried twice.</summary>
     public static bool MayOfferHostElsewhere(Exchange exchange, LoopBackend backend, ReadOnlySpan<LoopServer> tried)
@@ -102,6 +112,13 @@ internal static class RetryPolicy
         Redispatch.Last when attempts == settings.Retries => NextAttempt.Elsewhere,
         _ => NextAttempt.SameServer,
     };
+
+    private static bool HasJustSent(Exchange exchange) =>
+        exchange.Backend!.Loop.Now - exchange.Search.Connected <= MaxCrossingMilliseconds;
+
+    // A close with unread data sends a reset. PHP-FPM runs a script before it has read the last record, so its reset shows nothing.
+    private static bool WasResetUnread(Exchange exchange) =>
+        exchange.Connection is { IsBroken: true, Codec: null } && HasJustSent(exchange);
 
     private static bool CanMove(Exchange exchange, LoopBackend backend) =>
         exchange is { Failover.IsSticky: false, Server: { } failed } && backend.HasTrustedServer(except: failed, []);

@@ -115,13 +115,14 @@ internal sealed class CacheFetch(EventLoop loop, ResponseCache cache, CacheReque
 
         if (isConfirmed)
             status = stale!.Policy.Status;
-        var policy = new ResponsePolicy(status, StoredHead.LinesOf(writer.Written), StoredHead.ReadAge(head, bytes));
+        var policy = new ResponsePolicy(status, StoredHead.LinesOf(writer.Written), StoredHead.ReadAge(head, bytes), request.Audience);
+        var vary = StoredHead.ReadVary(StoredHead.LinesOf(writer.Written), requestIdHeader);
         if (isConfirmed)
             Confirmed = new StoredResponse(writer.Written.ToArray(), policy, stale!.Body, loop.Now);
-        if (FindObstacle(policy, head, StreamingContent.IsStreamingResponse(head, bytes)) is not NotStoredReason.None and var reason)
+        if (FindObstacle(policy, vary, head, StreamingContent.IsStreamingResponse(head, bytes)) is not NotStoredReason.None and var reason)
             Reject(reason, status);
         else
-            Accept(writer.Written.ToArray(), policy, head);
+            Accept(writer.Written.ToArray(), policy, vary, head);
     }
 
     public void OnFailure() => Fail(CacheResult.StaleIfDown);
@@ -162,22 +163,21 @@ internal sealed class CacheFetch(EventLoop loop, ResponseCache cache, CacheReque
 
     private bool Fits(long length) => length <= Math.Min(cache.Settings.MaxObjectSize, cache.Settings.MaxSize - loop.Memory.BufferSize);
 
-    private NotStoredReason FindObstacle(in ResponsePolicy policy, ResponseHead head, bool isStreaming)
+    private NotStoredReason FindObstacle(in ResponsePolicy policy, byte[]? vary, ResponseHead head, bool isStreaming)
     {
         if (request.IsHead && Confirmed is null)
             return NotStoredReason.Method;
         if (request.ForbidsStoring)
             return NotStoredReason.Request;
-        if (policy.FindObstacle(request.Audience, cache.Settings) is not NotStoredReason.None and var reason)
+        if (policy.FindObstacle(request.IsCoveredBy(vary), cache.Settings) is not NotStoredReason.None and var reason)
             return reason;
         if (head.Body == BodyKind.UntilClose || (head.Body == BodyKind.Chunked && (head.HasOtherTransferCoding || isStreaming)))
             return NotStoredReason.Incomplete;
         return head.Body == BodyKind.Length && !Fits(head.ContentLength) ? NotStoredReason.TooLarge : NotStoredReason.None;
     }
 
-    private void Accept(byte[] stored, in ResponsePolicy policy, ResponseHead head)
+    private void Accept(byte[] stored, in ResponsePolicy policy, byte[]? vary, ResponseHead head)
     {
-        var vary = StoredHead.ReadVary(StoredHead.LinesOf(stored), requestIdHeader);
         var selector = new HeadWriter(loop.Memory.HeadBuffer);
         request.WriteSelector(ref selector, vary);
         if (vary is null || selector.Overflowed)

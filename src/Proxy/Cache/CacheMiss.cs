@@ -40,7 +40,7 @@ internal sealed class CacheMiss(
         _isDecided = true;
         // The request may have used a server connection on which its client had authenticated.
         if (context.HasLogin)
-            fetch.Request.Audience = Audience.Authenticated;
+            fetch.Request.OnLogin();
         fetch.OnHead(head, bytes);
         if (fetch.Confirmed is { } confirmed)
             return Respond(confirmed, CacheResult.Revalidated);

@@ -9,11 +9,12 @@ namespace HaActors.Proxy.Cache;
 /// <summary>How much a request reveals about its user, and so how likely its response is personal.</summary>
 internal enum Audience : byte
 {
-    /// <summary>Also with <see cref="IgnoredCookies"/>.</summary>
     Anonymous,
-    WithCookies,
 
-    /// <summary>By a header, a login rule, a client certificate or an authenticated server connection.</summary>
+    /// <summary>By a cookie or a key; see <see cref="Credentials"/>.</summary>
+    Identified,
+
+    /// <summary>By Authorization, a login rule, a client certificate or an authenticated server connection.</summary>
     Authenticated,
 }
 
@@ -39,6 +40,7 @@ internal sealed class CacheRequest(int capacity)
     private byte[] _text = new byte[capacity];
     private int _linesStart, _routeStart, _length;
     private HttpPoolSettings _backend = null!;
+    private bool _hasUnseenCredentials;     // some are not among the lines, so no Vary covers them
 
     /// <summary>The host and the target, exactly as the client sent them.</summary>
     public ReadOnlySpan<byte> Url => _text.AsSpan(.._linesStart);
@@ -48,7 +50,7 @@ internal sealed class CacheRequest(int capacity)
 
     public int Size => _length;
 
-    public Audience Audience { get; set; }
+    public Audience Audience { get; private set; }
 
     public bool IsHead { get; private set; }
 
@@ -87,13 +89,38 @@ internal sealed class CacheRequest(int capacity)
         IsHead = head.Method == RequestMethod.Head;
         _backend = request.Backend!.Settings.Http;
         HasRange = WantsWholeRange = IsConditional = NeedsServer = ForbidsStoring = false;
-        Audience = IsAuthenticated(request) ? Audience.Authenticated : Audience.Anonymous;
+        Audience = request.HasLogin || request.Client.IsAuthenticatedFor(request.Backend!) ? Audience.Authenticated : Audience.Anonymous;
+        ReadRemovedHeaders(head, bytes);
+        _hasUnseenCredentials = Audience != Audience.Anonymous;
         WriteRoute(ref writer, request);
         foreach (var line in new HeaderLines(Lines))
             ReadHeader(line, ref writer);
         writer.Add((byte)'\n');
         _length = writer.Length;
         return !writer.Overflowed;
+    }
+
+    /// <summary>Records a login that became known after the lookup.</summary>
+    public void OnLogin()
+    {
+        Audience = Audience.Authenticated;
+        _hasUnseenCredentials = true;
+    }
+
+    /// <summary>True if a response that varies by these headers reaches only requests with the same credentials.</summary>
+    /// <param name="vary">See <see cref="WriteSelector"/>.</param>
+    public bool IsCoveredBy(ReadOnlySpan<byte> vary)
+    {
+        foreach (var line in new HeaderLines(Lines))
+        {
+            var isCovered = Credentials.Classify(_backend, line) == Audience.Anonymous;
+            for (var names = vary; !isCovered && HeadSyntax.TryReadElement(ref names, out var name);)
+                isCovered = line.Is(name);
+            if (!isCovered)
+                return false;
+        }
+
+        return !_hasUnseenCredentials;
     }
 
     public CacheRequest Copy()
@@ -131,12 +158,6 @@ internal sealed class CacheRequest(int capacity)
             writer.Add((byte)'\n');
         }
     }
-
-    // A rule may have removed the client's Authorization header after using it.
-    private static bool IsAuthenticated(RequestContext request) =>
-        request.HasLogin
-        || request.Head.TryGetValue(request.Bytes, "authorization"u8, out _)
-        || request.Client.IsAuthenticatedFor(request.Backend!);
 
     /// <summary>Frontends have different rules, and rules may send one URL to different resources.</summary>
     private static void WriteRoute(scoped ref HeadWriter writer, RequestContext request)
@@ -184,35 +205,30 @@ internal sealed class CacheRequest(int capacity)
     {
         while (Cookies.TryReadNext(ref cookies, out var pair))
         {
-            if (IgnoredCookies.Contains(_backend, pair))
+            if (Credentials.IsIgnoredCookie(_backend, pair))
                 continue;
             writer.Add((byte)';');
             writer.Add(pair);
         }
     }
 
-    private bool HasRelevantCookie(scoped ReadOnlySpan<byte> cookies)
+    // A rule may have removed a header after using it. Removing the cookies is the usual way to make a page anonymous.
+    private void ReadRemovedHeaders(RequestHead head, ReadOnlySpan<byte> bytes)
     {
-        while (Cookies.TryReadNext(ref cookies, out var pair))
+        foreach (ref readonly var field in head.Fields)
         {
-            if (!IgnoredCookies.Contains(_backend, pair))
-                return true;
+            if (field.Dropped && field.NameLength > 0)
+                Raise(Credentials.ClassifyName(_backend, bytes.Slice(field.Start, field.NameLength)));
         }
-
-        return false;
     }
+
+    private void Raise(Audience audience) => Audience = audience > Audience ? audience : Audience;
 
     private void ReadHeader(scoped HeaderLine line, scoped ref HeadWriter route)
     {
+        Raise(Credentials.Classify(_backend, line));
         switch ((char)(line.Text[0] | 0x20))
         {
-            case 'a' when line.Is("authorization"u8):
-            case 'p' when line.Is("proxy-authorization"u8):
-                Audience = Audience.Authenticated;
-                break;
-            case 'c' when line.Is("cookie"u8) && Audience == Audience.Anonymous && HasRelevantCookie(line.Value):
-                Audience = Audience.WithCookies;
-                break;
             case 'c' when line.Is("cache-control"u8):
                 var directives = default(CacheDirectives);
                 directives.Add(line.Value);

@@ -48,6 +48,19 @@ internal sealed class CacheStage(EventLoop loop, CacheRegistry registry) : Reque
         && context.Backend!.Settings is ServerPool pool
         && pool.Servers.All(server => server.SendProxy == ProxyHeader.None);
 
+    /// <summary>Reads the Cache-Control that the <c>headers</c> of the site and its paths will give the response.</summary>
+    private static NotStoredReason FindSiteObstacle(RequestContext context)
+    {
+        var value = context.SiteHeaders?.CacheControl;
+        for (var i = context.Paths.Additions.Count - 1; i >= 0; i--)
+            value = context.Paths.Additions[i].Rules?.OwnHeaders?.CacheControl ?? value;
+        var directives = default(CacheDirectives);
+        directives.Add(value);
+        if (directives.NoStore)
+            return NotStoredReason.NoStore;
+        return directives.Private ? NotStoredReason.Private : NotStoredReason.None;
+    }
+
     private StageResult LookUp(RequestContext context, ResponseCache cache)
     {
         var head = context.Head;
@@ -58,6 +71,8 @@ internal sealed class CacheStage(EventLoop loop, CacheRegistry registry) : Reque
         // The cache may by now have responses of servers that the request's own configuration does not name.
         if (context.Backend is { IsRetired: true })
             return Bypass(context, cache, NotStoredReason.Request);
+        if (FindSiteObstacle(context) is not NotStoredReason.None and var obstacle)
+            return Bypass(context, cache, obstacle);
         var stored = cache.Find(Request, loop.Memory.HeadBuffer, out var vary);
         if (context.Client.Trace is { } trace)
             return Explain(context, cache, stored, trace);
@@ -73,7 +88,7 @@ internal sealed class CacheStage(EventLoop loop, CacheRegistry registry) : Reque
     /// Returns the page that a client with cookies gets in an outage, or null. A redirect or an error would mislead a logged-in user.
     /// </summary>
     private StoredResponse? FindAnonymous(ResponseCache cache) =>
-        Request.Audience == Audience.WithCookies
+        Request.Audience == Audience.Identified
         && cache.Find(Request, loop.Memory.HeadBuffer, out _, isAnonymous: true) is { Policy.Status: 200 } page
         && page.MayServeStale(CacheResult.StaleIfDown, loop.Now, cache.Settings)
             ? page

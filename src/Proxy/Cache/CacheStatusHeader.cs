@@ -24,6 +24,7 @@ internal static class CacheStatusHeader
             CacheResult.Miss => $"fwd=miss; {storage}",
             CacheResult.Expired => $"fwd=stale; {storage}",
             CacheResult.Revalidated => $"fwd=stale; fwd-status=304; {storage}",
+            CacheResult.Bypass when reason is NotStoredReason.Private or NotStoredReason.NoStore => $"fwd=bypass; {storage}",
             CacheResult.Bypass => reason == NotStoredReason.Method ? "fwd=method" : "fwd=request",
             _ => $"hit; detail={result.GetName()}",
         };

@@ -76,7 +76,10 @@ internal sealed class ResponseCache
                 request.WriteSelector(ref selector, stored.Vary, omitsCookies: isAnonymous);
             }
 
-            if (!selector.Overflowed && selector.Written.SequenceEqual(stored.Selector) && stored.Policy.IsSharedWith(audience))
+            if (selector.Overflowed || !selector.Written.SequenceEqual(stored.Selector))
+                continue;
+            ref readonly var policy = ref stored.Policy;
+            if (policy.IsSharedWith(audience) || (policy.IsSharedWith(Audience.Identified) && request.IsCoveredBy(stored.Vary)))
                 return stored;
         }
 

@@ -12,10 +12,13 @@ internal readonly struct ResponsePolicy
     private readonly bool _isPrivate;
     private readonly bool _setsCookie;
     private readonly bool _hasValidator;
+    private readonly Audience _author;
 
     /// <param name="age">The value of the Age header.</param>
-    public ResponsePolicy(int status, ReadOnlySpan<byte> lines, long age)
+    /// <param name="author">The audience of the request that has fetched the response.</param>
+    public ResponsePolicy(int status, ReadOnlySpan<byte> lines, long age, Audience author)
     {
+        _author = author;
         Status = status;
         InitialAge = age;
         var targeted = default(CacheDirectives);
@@ -51,6 +54,12 @@ internal readonly struct ResponsePolicy
     // RFC 9111 section 3.5.
     private bool AllowsAuthenticated => _directives.Public || _directives.MustRevalidate || _directives.SharedMaxAge is not null;
 
+    // Express sends "public, max-age=0" with any download, also after it has checked a login.
+    private bool IsForEveryone => (_directives.Public || _directives.SharedMaxAge is not null) && _lifetime > 0;
+
+    // A lifetime of 0 leaves each request to the server, which may be how it checks access.
+    private bool OutlivesServers => _lifetime != 0 && (_author == Audience.Anonymous || IsForEveryone);
+
     private bool ForbidsStale => _directives.NoCache || _directives.MustRevalidate || _directives.ProxyRevalidate;
 
     /// <summary>Returns how long after its arrival the response is fresh. Negative if it had expired before.</summary>
@@ -70,19 +79,20 @@ internal readonly struct ResponsePolicy
         if (_directives.SharedMaxAge is not null)
             return 0;
         var ifError = ToMilliseconds(settings.StaleIfError);
-        return reason == CacheResult.StaleIfDown ? Math.Max(ifError, ToMilliseconds(settings.StaleIfDown)) : ifError;
+        return reason == CacheResult.StaleIfDown && OutlivesServers ? Math.Max(ifError, ToMilliseconds(settings.StaleIfDown)) : ifError;
     }
 
-    /// <summary>True if the response may be stored from, and served to, such a request.</summary>
+    /// <summary>True if the response may be served to such a request.</summary>
     public bool IsSharedWith(Audience audience) => audience switch
     {
         Audience.Anonymous => true,
         // A personal page often has only a validator, or no cache headers at all.
-        Audience.WithCookies => _lifetime > 0 || (_lifetime == 0 && _directives.Public),
-        _ => AllowsAuthenticated && IsSharedWith(Audience.WithCookies),
+        Audience.Identified => _lifetime > 0 || (_lifetime == 0 && _directives.Public),
+        _ => AllowsAuthenticated && IsSharedWith(Audience.Identified),
     };
 
-    public NotStoredReason FindObstacle(Audience audience, CacheSettings settings)
+    /// <param name="variesByCredentials">See <see cref="CacheRequest.IsCoveredBy"/>.</param>
+    public NotStoredReason FindObstacle(bool variesByCredentials, CacheSettings settings)
     {
         // These describe the request rather than the resource.
         if (Status is < 200 or 206 or 304 or 400 or 401 or 407 or 408 or 412 or 413 or 416 or 417 or 421 or 428 or 429 or 431 or 511)
@@ -93,8 +103,10 @@ internal readonly struct ResponsePolicy
             return NotStoredReason.Private;
         if (_setsCookie)
             return NotStoredReason.SetCookie;
-        if (!IsSharedWith(audience))
-            return audience == Audience.Authenticated ? NotStoredReason.Authenticated : NotStoredReason.NoFreshness;
+        if (_author != Audience.Authenticated && !IsSharedWith(_author))
+            return NotStoredReason.NoFreshness;
+        if (_author != Audience.Anonymous && !IsForEveryone && !(variesByCredentials && IsSharedWith(Audience.Identified)))
+            return NotStoredReason.Authenticated;
         if (_lifetime is null && settings.DefaultMaxAge == TimeSpan.Zero)
             return NotStoredReason.NoFreshness;
         if (_lifetime is null or 0 && !IsCacheableByDefault)

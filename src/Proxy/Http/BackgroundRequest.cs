@@ -252,7 +252,7 @@ internal sealed class BackgroundRequest(EventLoop loop, byte[] message, IRespons
             End();
         else if (Server.WasRefused)
             _exchange.OnStreamRefused();
-        else if (!_exchange.TryAgain(AttemptFailure.Stale, SessionOutcome.ServerReset))
+        else if (!RetryPolicy.IsStale(_exchange) || !_exchange.TryAgain(AttemptFailure.Stale, SessionOutcome.ServerReset))
             OnBadResponse();
     }
 

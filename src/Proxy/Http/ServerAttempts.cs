@@ -69,7 +69,7 @@ internal sealed class ServerAttempts(HttpTransaction transaction, HttpSession se
         // The proxy cannot replay the body, but the client can.
         else if (wasRefused && session.Client.Protocol.TryRefuse())
             transaction.Abort(SessionOutcome.ServerReset);
-        else if (!Response.HasBegun && server.Uses > 0 && !Exchange.IsResent)
+        else if (!Response.HasBegun && !Exchange.IsResent && RetryPolicy.IsStale(Exchange))
             OnStaleConnection(server.Server);
         else
             OnServerFailed(server.Server);

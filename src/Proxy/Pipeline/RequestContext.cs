@@ -97,6 +97,9 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     /// <summary>True once the requested file has proved missing, so that the folder's <c>not-found-page</c> takes its place.</summary>
     public bool IsFileMissing { get; set; }
 
+    /// <summary>True if the response is a file or listing of the backend's folder.</summary>
+    public bool ServesFile { get; set; }
+
     /// <summary>The request of which this one is a copy, or null.</summary>
     public RequestContext? Original { get; private set; }
 
@@ -419,6 +422,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         Script = null;
         Redirect = null;
         IsFileMissing = false;
+        ServesFile = false;
         Original = null;
         GuardsOriginal = false;
         Backend = SubrequestBackend = null;

@@ -8,6 +8,18 @@ namespace HaActors.Proxy.Rules;
 /// <param name="exactOnly">Headers that a client may send, but not in another spelling, which rules and the proxy would overlook.</param>
 internal sealed class ReservedHeaders(IEnumerable<string> names, IEnumerable<string>? exactOnly = null)
 {
+    /// <summary>
+    /// The names of CGI variables, which gunicorn and others accept as headers, and Proxy, which CGI turns into HTTP_PROXY. Most of them
+    /// are ordinary headers if they have a hyphen.
+    /// </summary>
+    public static readonly ReservedHeaders CgiVariables = new(
+        ["Script-Name", "Script-Filename", "Path-Info", "Path-Translated", "Proxy"],
+        [
+            "Auth-Type", "Content-Length", "Content-Type", "Document-Root", "Document-Uri", "Gateway-Interface", "Query-String", "Raw-Uri",
+            "Redirect-Status", "Remote-Addr", "Remote-Host", "Remote-Ident", "Remote-Port", "Remote-User", "Request-Method",
+            "Request-Scheme", "Request-Uri", "Server-Addr", "Server-Name", "Server-Port", "Server-Protocol", "Server-Software",
+        ]);
+
     private readonly string[] _names = [.. names];
     private readonly string[] _exactOnly = [.. exactOnly ?? []];
 

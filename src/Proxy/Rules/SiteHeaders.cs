@@ -5,9 +5,13 @@ using HaActors.Net.Model;
 namespace HaActors.Proxy.Rules;
 
 /// <summary>The <c>headers</c> of a site or path. Those that give a response a cache lifetime are left off errors.</summary>
-internal sealed partial class SiteHeaders(IEnumerable<RouteHeader> headers, RuleEnvironment environment)
+internal sealed partial class SiteHeaders(IReadOnlyList<RouteHeader> headers, RuleEnvironment environment)
 {
     private readonly Header[] _headers = [.. headers.Select(header => new Header(header, environment))];
+
+    /// <summary>The value of Cache-Control; empty if that header is removed, and null if it is not named.</summary>
+    public byte[]? CacheControl { get; } = headers.Where(header => header.Name.Equals("Cache-Control", StringComparison.OrdinalIgnoreCase))
+        .Select(header => Encoding.Latin1.GetBytes(header.Value)).LastOrDefault();
 
     public static SiteHeaders? CreateIfAny(IReadOnlyList<RouteHeader>? headers, RuleEnvironment environment) =>
         headers is [_, ..] ? new SiteHeaders(headers, environment) : null;

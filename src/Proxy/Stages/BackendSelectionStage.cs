@@ -2,6 +2,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Pipeline;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Proxy.Stages;
 
@@ -20,7 +21,11 @@ internal sealed class BackendSelectionStage() : RequestStage("backend-selection"
         if (request.BackendRules?.PassCookie is { } cookie)
             request.TakePass(cookie);
         if (backend.Settings.Http.Route is { Target: RouteTarget.Servers })
+        {
+            ReservedHeaders.CgiVariables.RemoveFrom(request.Head, request.Bytes);
             ForwardedPrefix.Filter(request);
+        }
+
         request.Client.Trace?.Add("backend", backend.Name);
         if (request.BackendRules?.Php is not { RunsOneProgram: true })
             return StageResult.Continue;

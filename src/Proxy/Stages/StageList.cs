@@ -26,6 +26,7 @@ internal static class StageList
         [
             // First, so that it sees a response after all rules and other filters.
             new CompressionStage(loop, loop.Layers.Get<SharedCompressors>(), loop.Layers.Get<CacheRegistry>().Copies),
+            new PrivateFileStage(loop),
             fallback,
             // Before limits and rules, so that no redirect or login blocks the CA or a monitor.
             new AcmeChallengeStage(certificates),

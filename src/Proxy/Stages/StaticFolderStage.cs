@@ -159,6 +159,7 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, FileG
             return _responder.RefuseScript(request, new Refusal(RefusalKind.Script, $"To run {script.Path}, add it to php-scripts."));
         if (file is { Match: FileMatch.Fallback, Script: null })
             fallback.Prepare(request, file);
+        request.ServesFile = file.Script is null;
         return file.Match == FileMatch.Listing ? _listings.Begin(request, file) : _responder.Respond(request, file);
     }
 

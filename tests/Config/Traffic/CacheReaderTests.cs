@@ -41,6 +41,7 @@ public sealed class CacheReaderTests
 
     [Theory]
     [InlineData("""ha.backends.app.cache.ignore-cookies = ["*"]""", "must be the name of a cookie")]
+    [InlineData("""ha.backends.app.cache.ignore-headers = [Authorization]""", "always counts as a credential")]
     [InlineData("""ha.backends.files { root = "/tmp", cache { } }""", "cannot be combined with root")]
     [InlineData("""ha.sites."a.example" { https = off, root = "/tmp", cache { } }""", "needs the key \"to\"")]
     [InlineData("ha.backends.app.cache { }\nha.frontends.db { bind = \"*:5432\", mode = tcp, backend = app }", "needs mode = http")]
@@ -49,5 +50,7 @@ public sealed class CacheReaderTests
         Assert.Contains(message, TestConfig.ReadSingleError(TestConfig.Node + TestConfig.App + text).ToString());
 
     private static Dictionary<string, CacheSettings?> ReadCaches(string text) =>
-        TestConfig.ReadValid(TestConfig.Node + text).Services.Backends.ToDictionary(each => each.Name, each => each.Http.Cache);
+        TestConfig.ReadValid(TestConfig.Node + text).Services.Backends.ToDictionary(each => each.Name, each => WithoutCookies(each.Http.Cache));
+
+    private static CacheSettings? WithoutCookies(CacheSettings? cache) => cache is null ? null : cache with { IgnoredCookies = [] };
 }

@@ -96,7 +96,7 @@ public sealed class CollapsingTests : IDisposable
         var others = Send(10, "Cookie: a=b", pending: 11);
 
         first.Abort();
-        _site.Accept().Server.SendText(Response(Fresh));
+        _site.Accept().Server.SendText(Response($"{Fresh}, public"));
 
         Assert.All(others, client => Assert.Equal("one", Message.Read(client).Body));
         _site.AssertNoRequest();

@@ -103,7 +103,10 @@ public sealed class IsolationTests : IDisposable
         string[] logins = [author.Login, reader.Login];
         if (vary == "*" || control.Split(", ").Intersect(["private", "no-store", "set-cookie"]).Any() || author.Varied != reader.Varied)
             return false;
-        if (logins.Except(["none", "cookie"]).Any())
+        var isOwn = author.Login == reader.Login && (author.Login, vary) is ("cookie", "Cookie") or ("bearer", "Authorization, X-User");
+        if (!isOwn && author.Login != "none")
+            return control is "public, max-age=600" or "s-maxage=600";
+        if (!isOwn && reader.Login is not ("none" or "cookie"))
             return control.Split(", ")[0] is "public" or "s-maxage=600";
         return !logins.Contains("cookie") || control.Split(", ").Intersect(["public", "max-age=600", "s-maxage=600"]).Any();
     }

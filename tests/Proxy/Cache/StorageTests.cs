@@ -15,7 +15,7 @@ public sealed class StorageTests
     [InlineData("", "Cache-Control: x=\"private, no-store\", S-MaxAge=600")]
     [InlineData("", "Date: Mon, 01 Jan 2001 00:00:00 GMT|Expires: Monday, 01-Jan-01 00:10:00 GMT")]
     [InlineData("", "Cache-Control: no-cache|CDN-Cache-Control: max-age=600")]
-    [InlineData("Cookie: a=b", Fresh)]
+    [InlineData("Cookie: a=b", Fresh + ", public")]
     [InlineData("Authorization: x", "Cache-Control: public, max-age=600")]
     public void Fresh_response_is_served_without_the_server(string requestHeaders, string responseHeaders)
     {

@@ -90,7 +90,33 @@ public sealed class SecondAttemptTests
         }
 
         Assert.StartsWith("502", site.Fetch("GET /crash"));
-        Assert.Equal(2, site.Count("GET /crash"));
+        Assert.Equal(Math.Min(servers, 2), site.Count("GET /crash"));
+    }
+
+    [Theory]
+    [InlineData(0, "200", 2)]
+    [InlineData(300, "502", 1)]
+    public void Get_is_sent_again_only_if_the_reused_connection_closes_immediately(int milliseconds, string status, int runs)
+    {
+        using var site = new FailoverSite(servers: 1);
+        var clock = new LoopClock(site.Proxy);
+        site.S1.Script = request => request == "GET /job" && site.S1.Count(request) == 1 ? Work() : 200;
+        var client = site.Send("GET /");
+        FailoverSite.Read(client);
+        client.SendText("GET /job HTTP/1.1\r\nHost: a\r\n\r\n");
+        site.S1.Await("GET /job");
+
+        clock.Advance(milliseconds);
+        site.S1.Release();
+
+        Assert.StartsWith(status, FailoverSite.Read(client));
+        Assert.Equal(runs, site.Count("GET /job"));
+
+        int Work()
+        {
+            site.S1.Hang();
+            return ScriptedServer.Close;
+        }
     }
 
     [Fact]
