@@ -90,7 +90,7 @@ public sealed class SecondAttemptTests
         }
 
         Assert.StartsWith("502", site.Fetch("GET /crash"));
-        Assert.Equal(Math.Min(servers, 2), site.Count("GET /crash"));
+        Assert.Equal(2, site.Count("GET /crash"));
     }
 
     [Theory]
@@ -108,6 +108,9 @@ public sealed class SecondAttemptTests
 
         clock.Advance(milliseconds);
         site.S1.Release();
+        // The new connection has to settle.
+        ProxyFixture.WaitUntil(() => site.S1.Connections > 1 || client.Available > 0, "the reaction to the close");
+        clock.Advance(400);
 
         Assert.StartsWith(status, FailoverSite.Read(client));
         Assert.Equal(runs, site.Count("GET /job"));
