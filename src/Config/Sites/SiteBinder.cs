@@ -14,6 +14,8 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
     private readonly OrderedDictionary<string, BackendSettings> _backends =
         new(services.Backends.Select(backend => KeyValuePair.Create(backend.Name, backend)));
 
+    private readonly ApplicationFolders _folders = new(services.Backends, reading);
+
     public NodeConfiguration Bind(List<Site> sites)
     {
         if (sites.Count == 0 || !sites.SelectMany(site => site.Routes).All(route => _backends.ContainsKey(route.Path.Backend)))
@@ -46,11 +48,14 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
         var hasServerTimeout = written.Find(["ha", "frontends", site.Settings.Frontend, "timeout-server"]) is not null
             || written.Find(["ha", "frontend-defaults", "timeout-server"]) is not null;
         var hasWaitingRoom = site.Routes.Any(route => route.WaitingRoomKey is not null);
+        var folders = site.Settings.Backends.Select(name => _backends[name].Http.Folder).OfType<StaticFolder>().Distinct().ToList();
         // Each path follows the one that encloses it.
         foreach (var route in site.Routes.Reverse().OrderBy(route => route.Path.Role == PathRole.Merged))
         {
             var named = _backends[route.Path.Backend] with { Site = site.Settings.Name, Title = site.Settings.Name + route.Path.Prefix };
             named = InternalPaths.Exclude(named, internalRoots);
+            if (_folders.FindPrivateFiles(named, folders) is { } privateFiles)
+                named = named with { Http = named.Http with { PrivateFiles = privateFiles } };
             if (route.HasDefaultCodings && !IsWritten(route, "compression", "algo"))
                 named = WebDefaults.PreferBrotliCopies(named);
             _backends[route.Path.Backend] = WebDefaults.Apply(named, frontend, hasServerTimeout, HasBalance(route));
@@ -68,6 +73,7 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
 
         foreach (var backend in SharedSessions.Bind(site, _backends))
             _backends[backend.Name] = backend;
+        var groups = GroupServers(site.Settings.Backends.Reverse().Select(name => _backends[name]));
         var paths = from route in site.Routes
                     let backend = _backends[route.Path.Backend]
                     let hasNamedRules = written.Find(["ha", "backends", backend.Name, "rules"]) is not null
@@ -75,10 +81,35 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
                     {
                         Pool = backend.SharesServersOf ?? backend.Name,
                         Folder = backend.Http.Folder?.Root,
+                        ClosesFolder = route.Settings.Response is not null && FindFolderAround(route.Path) is { } around
+                            && _folders.ClosesFolder(route.Path, around),
+                        ServerGroup = groups.GetValueOrDefault(backend.Name),
                         Guards = route.Path.Guards | (hasNamedRules ? GuardKinds.NamedRules : GuardKinds.None),
                     };
         return site.Settings with { Paths = [.. paths], HidesHttp3 = frontend is not null && HidesHttp3(site, frontend) };
     }
+
+    /// <summary>Returns the <see cref="SitePath.ServerGroup"/> of each backend that has one.</summary>
+    private static Dictionary<string, string> GroupServers(IEnumerable<BackendSettings> backends)
+    {
+        Dictionary<string, string> byBackend = [], byAddress = [];
+        var servers = backends.Where(each => each.Http is { Route.Target: RouteTarget.Servers } and ({ Php: null } or { Folder: null }));
+        foreach (var backend in servers)
+        {
+            // The servers of a FastCGI program may run any other one too.
+            List<string> addresses = [backend.SharesServersOf ?? backend.Name];
+            if (backend.Http.Php is null)
+                addresses.AddRange(backend.Servers.Select(server => $"{server.Host.Replace("localhost", "127.0.0.1")}:{server.Port}"));
+            var group = addresses.Select(address => byAddress.GetValueOrDefault(address)).OfType<string>().FirstOrDefault(backend.Name);
+            byBackend[backend.Name] = group;
+            addresses.ForEach(address => byAddress.TryAdd(address, group));
+        }
+
+        return byBackend;
+    }
+
+    private BackendSettings? FindFolderAround(SitePath entry) =>
+        entry.Includes.Select(name => _backends.GetValueOrDefault(name)).FirstOrDefault(backend => backend?.Http.Folder is not null);
 
     private bool HasBalance(SiteRoute route) => route.Backend.Find("balance") is not null || IsWritten(route, "balance");
 

@@ -1,5 +1,6 @@
 using System.Net;
 using HaActors.Config;
+using HaActors.Net.Model;
 using HaActors.Net.Steering;
 
 namespace HaActors.Host.Preflight;
@@ -73,7 +74,35 @@ internal sealed class ChangesSince012(ConfigResult read) : ReleaseChanges("0.12"
 
     private Change[] ListSiteChanges() =>
     [
+        new(
+            Backends(backend => backend.Http.PrivateFiles is { Rules.IsEmpty: false }),
+            "what .htaccess refuses or puts behind a login now gets 403; give its path a login or allow, or add its name to unhide"),
+        new(
+            Backends(backend => backend.Http.PrivateFiles is not null),
+            "backups, dumps, databases, logs and private keys now get 404; to offer such a file, add its name to unhide"),
+        new(
+            Backends(backend => backend.Http.Cache is not null),
+            "a response to a cookie or key is now stored only with public, s-maxage or Vary; see cache.ignore-cookies and ignore-headers"),
+        new(
+            Sites(HasGuardedRewrite),
+            "the guards of a path now also apply after a rewrite or strip-prefix that leads to it"),
+        new(
+            Backends(backend => backend.Site is not null && backend.Http.Rules.Any(GuardsPath)),
+            "a rule that refuses or logs in now covers all spellings of its path and all names of its file, such as /Admin for /admin"),
     ];
+
+    private static bool GuardsPath(HttpRule rule) =>
+        rule.Action is HttpAction.Deny or HttpAction.BasicAuth or HttpAction.ForwardAuth or HttpAction.Allow
+        && rule.When?.Leaves.Any(leaf => leaf is HttpCondition.Text { Subject: HttpSubject.Path or HttpSubject.Url }) == true;
+
+    private bool HasGuardedRewrite(SiteSettings site)
+    {
+        var backends = Services.Backends.Where(backend => backend.Site == site.Name).Select(backend => backend.Http).ToList();
+        var rules = backends.SelectMany(backend => backend.Rules).ToList();
+        return (rules.Any(GuardsPath) || site.Paths.SkipLast(1).Any(path => path.Guards != GuardKinds.None || path.HasRateLimit))
+            && (rules.Any(rule => rule.Action is HttpAction.SetPath or HttpAction.ReplacePath)
+                || backends.Any(backend => backend.Route is { Target: RouteTarget.Servers, StrippedPrefix: not "" }));
+    }
 
     private Change[] ListFileChanges() =>
     [

@@ -1,11 +1,13 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using HaActors.Config.Sites;
+using HaActors.Net.Common;
 using HaActors.Net.Folders;
 using HaActors.Net.Model;
 
 namespace HaActors.Host.Preflight;
 
-/// <summary>Finds the links that a folder does not follow, and the folders that only an .htaccess file would close.</summary>
+/// <summary>Finds the links that a folder does not follow, and the refusals of .htaccess files that do not apply.</summary>
 internal sealed class FolderCheck(NodeConfiguration services)
 {
     private const int MaxNames = 10;
@@ -17,7 +19,7 @@ internal sealed class FolderCheck(NodeConfiguration services)
     public IEnumerable<string> FindWarnings()
     {
         var start = Stopwatch.GetTimestamp();
-        foreach (var (subject, prefix, search) in ListSearches().TakeWhile(_ => Stopwatch.GetElapsedTime(start) < TotalTime))
+        foreach (var (subject, backend, search, isOpen) in ListSearches().TakeWhile(_ => Stopwatch.GetElapsedTime(start) < TotalTime))
         {
             if (search.Run(TimePerFolder) is not { } found)
                 continue;
@@ -27,13 +29,33 @@ internal sealed class FolderCheck(NodeConfiguration services)
                     + $"To follow them, write {found.LinkSetting}";
             }
 
-            if (found.PrivateFolders.Select(folder => prefix + folder).ToList() is [var first, ..] urls)
-            {
-                var remedy = first.Length == 0 ? "Choose the public folder as root" : $"Close each, as in paths.\"{first}\".respond = 404";
-                yield return $"{subject}: .htaccess is not read, so folders that it closes are open: "
-                    + $"{Join([.. urls.Select(url => $"{url}/")])}. {remedy}";
-            }
+            var files = found.AccessFiles.Where(file => isOpen($"{file.Folder}/"))
+                .Select(file => (file.Folder, Content: new Htaccess(file.Folder, file.Text))).ToList();
+            if ((backend.PrivateFiles is null ? DescribeUnread(backend, files) : DescribeUnfollowed(backend, files)) is { } text)
+                yield return $"{subject}: {PrintableText.From(text)}";
         }
+    }
+
+    private static string? DescribeUnread(HttpPoolSettings backend, List<(string Folder, Htaccess Content)> files)
+    {
+        var urls = files.Where(file => file.Content.Rules.Exists(rule => rule is { IsClosed: true, Names: null or "^.*$" or ".*" }))
+            .Select(file => backend.Route?.StrippedPrefix + file.Folder).Order(StringComparer.Ordinal).ToList();
+        if (urls is not [var first, ..])
+            return null;
+        var remedy = first.Length == 0 ? "Choose the public folder as root" : $"Close each, as in paths.\"{first}\".respond = 404";
+        return $".htaccess is not read, so folders that it closes are open: {Join([.. urls.Select(url => $"{url}/")])}. {remedy}";
+    }
+
+    private static string? DescribeUnfollowed(HttpPoolSettings backend, List<(string Folder, Htaccess Content)> files)
+    {
+        var root = backend.Folder!.Root.TrimEnd('/');
+        if (backend.Folder.Unhidden.Length == 0 && files is [("", var own), ..] && own.Rules is [{ IsClosed: true, Names: null }])
+            return $"{root}/.htaccess closes the whole folder. Choose the public folder as root, or give the site a login or allow";
+        var lines = files.SelectMany(file => file.Content.UnfollowedLines.Take(3), (file, line) => $"{root}{file.Folder}/.htaccess:{line}");
+        return lines.ToList() is [_, ..] all
+            ? $"refusals that depend on the client or the URL, or cannot be read, do not apply: {Join(all)}. "
+                + "Write each as an entry of paths, with allow or respond = 404"
+            : null;
     }
 
     private static string Join(IReadOnlyList<string> names) =>
@@ -47,12 +69,12 @@ internal sealed class FolderCheck(NodeConfiguration services)
         backend.Php is not { Scripts: { Length: > 0 } scripts } || !path.EndsWith(".php", StringComparison.Ordinal)
         || Regex.IsMatch(path, scripts);
 
-    private IEnumerable<(string Subject, string Prefix, FolderSearch Search)> ListSearches()
+    private IEnumerable<(string Subject, HttpPoolSettings Backend, FolderSearch Search, Func<string, bool> IsOpen)> ListSearches()
     {
         foreach (var (name, backend) in _backends.Where(each => each.Value is { Folder: not null, Route: null }))
         {
-            var search = new FolderSearch(backend.Folder!, path => MayRun(backend, path), _ => backend.Rules.IsEmpty);
-            yield return ($"backend {name}", "", search);
+            var search = new FolderSearch(backend.Folder!, path => MayRun(backend, path));
+            yield return ($"backend {name}", backend, search, _ => backend.Rules.IsEmpty);
         }
 
         foreach (var site in services.Sites)
@@ -62,10 +84,8 @@ internal sealed class FolderCheck(NodeConfiguration services)
             {
                 var backend = _backends[entry.Backend];
                 var prefix = backend.Route!.StrippedPrefix;
-                yield return (site.Name, prefix, new FolderSearch(
-                    backend.Folder!,
-                    path => MayRun(backend, path) && IsServed(site, entry, prefix + path),
-                    path => IsOpen(site, prefix + path)));
+                var search = new FolderSearch(backend.Folder!, path => MayRun(backend, path) && IsServed(site, entry, prefix + path));
+                yield return (site.Name, backend, search, path => IsOpen(site, prefix + path));
             }
         }
     }

@@ -26,6 +26,25 @@ public static class FolderProbe
         return DescribeHang(folder);
     }
 
+    /// <summary>True if a folder has a subfolder with a wanted name. False if it cannot be read within a short time.</summary>
+    public static bool HasFolder(string parent, Func<string, bool> isWanted)
+    {
+        if (!Volatile.Read(ref _overdue).IsCompleted)
+            return false;
+        var search = DiskThreads.RunAsync(() =>
+        {
+            try
+            {
+                return Directory.EnumerateDirectories(parent).Any(path => isWanted(Path.GetFileName(path)));
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                return false;
+            }
+        });
+        return search.Wait(Timeout) && search.Result;
+    }
+
     internal static string DescribeHang(StaticFolder folder) => $"the folder {folder.Root} does not respond. Check its disk or mount";
 
     internal static Task<string?> Begin(StaticFolder folder) => DiskThreads.RunAsync(() => FindFault(folder));

@@ -5,24 +5,29 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Folders;
 
-/// <summary>What a <see cref="FolderSearch"/> has found. The texts are printable.</summary>
+/// <summary>What a <see cref="FolderSearch"/> has found. The texts about links are printable.</summary>
 /// <param name="Links">The links that lead out of the folder.</param>
 /// <param name="LinkSetting">The line that would allow them.</param>
-/// <param name="PrivateFolders">The paths below the root of the folders whose .htaccess denies everyone.</param>
-public sealed record FolderFindings(IReadOnlyList<string> Links, string LinkSetting, IReadOnlyList<string> PrivateFolders);
+/// <param name="AccessFiles">The folders with an .htaccess, outer ones first. The text is null if the file cannot be read.</param>
+/// <param name="IsComplete">False if the folder was too large or too slow.</param>
+public sealed record FolderFindings(
+    IReadOnlyList<string> Links, string LinkSetting, IReadOnlyList<(string Folder, string? Text)> AccessFiles, bool IsComplete);
 
 /// <summary>Searches a static folder for what another web server would treat differently, from the top level down.</summary>
 /// <param name="isServed">Whether requests for a path below the root reach this folder. The path has a leading slash.</param>
-/// <param name="isOpen">Whether they also do so without a guard.</param>
-public sealed class FolderSearch(StaticFolder folder, Func<string, bool> isServed, Func<string, bool> isOpen)
+public sealed class FolderSearch(StaticFolder folder, Func<string, bool> isServed)
 {
-    private const int MaxEntries = 20_000, MaxEntriesPerFolder = 2_000, MaxRulesLength = 64 * 1024;
+    private const int MaxEntries = 50_000, MaxRulesLength = 256 * 1024;
 
     private readonly FileLookup _lookup = new(folder, "", IsFolder: true);
     private readonly Queue<string> _waiting = new([""]);
     private readonly HashSet<string> _linkedFolders = [];
     private readonly List<OutsideLink> _links = [];
-    private readonly List<string> _privateFolders = [];
+    private readonly List<(string, string?)> _accessFiles = [];
+    private long _deadline;
+    private int _count;      // of folders and links
+
+    private bool MayContinue => _count < MaxEntries && Environment.TickCount64 < _deadline;
 
     /// <summary>Returns null if the disk has not responded in time.</summary>
     /// <param name="limit">After half of this time, the search ends with what it has found.</param>
@@ -34,32 +39,27 @@ public sealed class FolderSearch(StaticFolder folder, Func<string, bool> isServe
 
     private FolderFindings Search(long deadline)
     {
-        for (var count = 0; count < MaxEntries && Environment.TickCount64 < deadline && _waiting.TryDequeue(out var path);)
-            count += Visit(path);
+        _deadline = deadline;
+        while (MayContinue && _waiting.TryDequeue(out var path))
+            Visit(path);
         return new FolderFindings(
             [.. _links.Select(link => PrintableText.From(link.Path)).Order(StringComparer.Ordinal)],
             PrintableText.From(OutsideLink.ToSetting(folder, _links)),
-            [.. _privateFolders.Select(PrintableText.From).Order(StringComparer.Ordinal)]);
+            _accessFiles,
+            IsComplete: MayContinue);
     }
 
-    /// <summary>Returns the number of entries.</summary>
-    private int Visit(string path)
+    private void Visit(string path)
     {
-        var entries = List(folder.Root + path);
-        if (HasRules(path) && isOpen($"{path}/") && ApacheRules.DenyEveryone(ReadRules(path)))
+        if (File.Exists($"{folder.Root}{path}/.htaccess"))
+            _accessFiles.Add((path, ReadRules(path)));
+        foreach (var (name, isFolder, isLink) in List(folder.Root + path))
         {
-            _privateFolders.Add(path);
-            return entries.Count;
-        }
-
-        foreach (var (name, isFolder, isLink) in entries.Where(entry => entry.IsFolder || entry.IsLink))
-        {
+            _count++;
             var child = $"{path}/{name}";
-            if (FileLookup.IsPublic(name) && isServed(isFolder ? $"{child}/" : child) && (!isLink || VisitLink(child)))
+            if (HiddenNames.IsVisible(folder, name) && isServed(isFolder ? $"{child}/" : child) && (!isLink || VisitLink(child)))
                 _waiting.Enqueue(child);
         }
-
-        return entries.Count;
     }
 
     /// <summary>Returns true if the link is followed, to a folder that no other link has led to.</summary>
@@ -73,14 +73,14 @@ public sealed class FolderSearch(StaticFolder folder, Func<string, bool> isServe
         return false;
     });
 
-    private bool HasRules(string path) => File.Exists($"{folder.Root}{path}/.htaccess");
-
-    private string ReadRules(string path) => Resolve($"{path}/.htaccess", (walk, _, entry) =>
+    private string? ReadRules(string path) => Resolve($"{path}/.htaccess", (walk, _, entry) =>
     {
         using var file = entry.Status.IsRegular ? walk.OpenRead(entry) : null;
-        var text = new byte[MaxRulesLength];
-        return file is null ? null : Encoding.Latin1.GetString(text, 0, RandomAccess.Read(file, text, 0));
-    }) ?? "";
+        if (file is null || entry.Status.Length > MaxRulesLength)
+            return null;
+        var text = new byte[entry.Status.Length];
+        return Encoding.UTF8.GetString(text, 0, RandomAccess.Read(file, text, 0)).TrimStart('\uFEFF');
+    });
 
     /// <summary>Finds a path with the rights that a request has. Returns the default value if that fails.</summary>
     /// <param name="use">Receives the walk, the root and the entry.</param>
@@ -99,15 +99,15 @@ public sealed class FolderSearch(StaticFolder folder, Func<string, bool> isServe
         }
     }
 
-    private static List<(string Name, bool IsFolder, bool IsLink)> List(string path)
+    private List<(string Name, bool IsFolder, bool IsLink)> List(string path)
     {
         try
         {
-            var entries = new FileSystemEnumerable<(string, bool, bool)>(
+            var entries = new FileSystemEnumerable<(string Name, bool IsFolder, bool IsLink)>(
                 path,
                 (ref entry) => (entry.FileName.ToString(), entry.IsDirectory, entry.Attributes.HasFlag(FileAttributes.ReparsePoint)),
                 new EnumerationOptions { AttributesToSkip = 0 });
-            return [.. entries.Take(MaxEntriesPerFolder)];
+            return [.. entries.TakeWhile(_ => MayContinue).Where(entry => entry.IsFolder || entry.IsLink).Take(MaxEntries)];
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -1,10 +1,11 @@
 using System.IO.Enumeration;
+using System.Text.RegularExpressions;
 using HaActors.Net.Model;
 
 namespace HaActors.Net.Folders;
 
 /// <summary>Decides by their names which files and folders are hidden.</summary>
-internal static class HiddenNames
+internal static partial class HiddenNames
 {
     /// <summary>True if a path may have this segment.</summary>
     public static bool IsVisible(StaticFolder folder, string name) => FileLookup.IsPublic(name) || IsUnhidden(folder, name);
@@ -17,6 +18,22 @@ internal static class HiddenNames
     public static bool IsScript(StaticFolder folder, string path) => folder.RunsPhp && PhpFiles.IsScript(path)
         && (folder.Unhidden.Length == 0 || Array.TrueForAll(path.TrimStart('/').Split('/'), FileLookup.IsPublic));
 
+    /// <summary>True for the name of a backup, dump, database, log or private key, also if it is rotated or compressed.</summary>
+    public static bool IsPrivateData(ReadOnlySpan<char> name) => PrivateDataPattern().IsMatch(name);
+
+    /// <summary>True if <c>unhide</c> has the name.</summary>
+    public static bool IsListed(StaticFolder folder, ReadOnlySpan<char> name)
+    {
+        foreach (var line in folder.Unhidden.AsSpan().Split('\n'))
+        {
+            var pattern = folder.Unhidden.AsSpan(line);
+            if ((name is not ['.', ..] || pattern is ['.', ..]) && FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false))
+                return true;
+        }
+
+        return false;
+    }
+
     private static bool IsSource(StaticFolder folder, string name) =>
         PhpFiles.IsSource(name) || (folder.RunsPhp && PhpFiles.IsInclude(name));
 
@@ -27,15 +44,14 @@ internal static class HiddenNames
         if (folder.IsInternal)
             return true;
         // The source of a script that can run is never sent, not even through a link.
-        if (folder.RunsPhp && PhpFiles.IsScript(name) && name[0] != '.')
-            return false;
-        foreach (var line in folder.Unhidden.AsSpan().Split('\n'))
-        {
-            var pattern = folder.Unhidden.AsSpan(line);
-            if ((name[0] != '.' || pattern is ['.', ..]) && FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false))
-                return true;
-        }
-
-        return false;
+        return !(folder.RunsPhp && PhpFiles.IsScript(name) && name[0] != '.') && IsListed(folder, name);
     }
+
+    [GeneratedRegex(
+        @"(\.(bak|bkp|backup|old|orig|save|sw[op]|(my|pg)?sql|(pg)?dump|dmp|wpress|(sqlite[23]?|s3db|db3?)(-wal|-shm|-journal)?|mdb|log"
+        + @"|key|pem|p12|pfx|ppk|jks)|~|^(php_)?error_?log|^id_(rsa|dsa|ecdsa|ed25519))"
+        + @"([-.][0-9][-0-9]*)?(\.(tar|t?gz|bz2|xz|zst|br|zip|7z))*\z"
+        + @"|^backups?([-_.].*)?\.(tar|t?gz|bz2|xz|zst|zip|7z)\z",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex PrivateDataPattern();
 }

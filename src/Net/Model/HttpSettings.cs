@@ -96,6 +96,9 @@ public sealed record HttpPoolSettings : HttpRuleSettings
     /// <summary>The folder that the backend serves instead of using servers, or null.</summary>
     public StaticFolder? Folder { get; init; }
 
+    /// <summary>Null unless <see cref="Folder"/> belongs to the tree of a site's PHP application.</summary>
+    public PrivateFileSettings? PrivateFiles { get; init; }
+
     /// <summary>Null unless the backend belongs to a site.</summary>
     public RouteSettings? Route { get; init; }
 
@@ -214,6 +217,15 @@ public sealed record StaticFolder(
     string Root, string Index, string Fallback, string User = "", bool Precompressed = true, bool RunsPhp = false, string LinkTargets = "",
     string PageExtension = "", string NotFoundPage = "", bool HasListings = false, string Unhidden = "", bool IsInternal = false,
     string InternalRoots = "");
+
+/// <summary>Hides backups, dumps, databases, logs and private keys, and closes what the .htaccess files of a folder close.</summary>
+/// <param name="Rules">The last one that matches decides. Those for whole folders come first, and outer folders before inner ones.</param>
+public sealed record PrivateFileSettings(ImmutableArray<HtaccessRule> Rules);
+
+/// <summary>A part of an .htaccess file that refuses or admits every client.</summary>
+/// <param name="Folder">The path below the root, with a leading slash; empty for the root.</param>
+/// <param name="Names">A regular expression for the names of files at any depth; null for all.</param>
+public sealed record HtaccessRule(string Folder, string? Names, bool IsClosed);
 
 /// <summary>How a backend's FastCGI servers are called.</summary>
 /// <param name="Root">The folder as the servers see it; empty if that is the node's path.</param>

@@ -83,6 +83,12 @@ public sealed record SitePath(string Prefix, string Backend)
     /// <summary>The root of its folder, or null.</summary>
     public string? Folder { get; init; }
 
+    /// <summary>Equal for the parts whose servers have an address in common. Null if it has none, or they only run its scripts.</summary>
+    public string? ServerGroup { get; init; }
+
+    /// <summary>True if its <c>respond</c> closes a folder that existed at the load. A route of that name stays open.</summary>
+    public bool ClosesFolder { get; init; }
+
     /// <summary>See <see cref="RouteSettings.IsInternal"/>.</summary>
     public bool IsInternal { get; init; }
 

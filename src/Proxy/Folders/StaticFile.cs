@@ -28,10 +28,6 @@ internal sealed class StaticFile(FileLookup lookup, FileMatch match, long checke
     public byte[]? OwnPath { get; } =
         match is FileMatch.None or FileMatch.Forbidden or FileMatch.Unreadable ? null : ToPath(lookup.NameOf(match));
 
-    /// <summary>The length of the ending that a compressed file has in addition to its original; 0 for any other file.</summary>
-    public int CodingSuffixLength { get; } =
-        match == FileMatch.File && Path.GetExtension(lookup.Relative) is (".gz" or ".br" or ".zst") and var suffix ? suffix.Length : 0;
-
     /// <summary>Null unless the match is <see cref="FileMatch.Forbidden"/>.</summary>
     public Refusal? Refusal { get; init; }
 
@@ -98,5 +94,5 @@ internal sealed class StaticFile(FileLookup lookup, FileMatch match, long checke
     /// <summary>For a lookup that was given up. The next request then starts another one.</summary>
     public void CancelRefresh() => Volatile.Write(ref _refreshSince, 0);
 
-    private static byte[] ToPath(string name) => Encoding.ASCII.GetBytes(Patterns.PercentEncode($"/{name.TrimStart('/')}"));
+    private static byte[] ToPath(string name) => Patterns.EncodeFilePath($"/{name.TrimStart('/')}");
 }

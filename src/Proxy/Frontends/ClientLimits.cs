@@ -16,6 +16,8 @@ internal sealed class ClientLimits
 
     private readonly Limit[] _limits;
     private readonly Dictionary<string, Limit> _bySite;
+    private readonly HashSet<string> _sitesReadingPath;
+    private readonly bool _readsPath;
     private readonly bool _countsErrors;
     private readonly bool _countsBytes;
 
@@ -26,6 +28,8 @@ internal sealed class ClientLimits
         Tables = [.. _limits.Select(limit => limit.Table)];
         _bySite = limits.Where(table => table.Settings.IsOfSite)
             .ToDictionary(table => table.Settings.Name, table => new Limit(table, isHttp, loop));
+        _readsPath = _limits.Any(limit => GuardCondition.ReadsPath(limit.Settings.When));
+        _sitesReadingPath = [.. _bySite.Keys.Where(name => GuardCondition.ReadsPath(_bySite[name].Settings.When))];
         _countsErrors = limits.Any(table => table.Settings.Count == LimitCount.Errors);
         _countsBytes = limits.Any(table => table.Settings.Count == LimitCount.BytesOut);
     }
@@ -37,6 +41,10 @@ internal sealed class ClientLimits
 
     /// <summary>True if there are no limits, so requests need no check.</summary>
     public bool IsEmpty => _limits.Length == 0 && _bySite.Count == 0;
+
+    /// <summary>True if a limit of the frontend, or that of a site, has a condition on the path.</summary>
+    /// <param name="site">A <see cref="SiteSettings.Id"/>.</param>
+    public bool ReadsPath(string site) => _readsPath || _sitesReadingPath.Contains(site);
 
     /// <summary>Counts a new connection and checks its client against the bans and limits.</summary>
     /// <param name="entered">
@@ -123,7 +131,7 @@ internal sealed class ClientLimits
 
     private void CountRequest(Limit limit, scoped in MessageView request, ref LimitDecision decision)
     {
-        if (!limit.IsForRequests || !limit.Applies(request))
+        if (!limit.IsForRequests || !limit.Applies(request) || request.State?.TryCountOnce(limit.Table) == false)
             return;
         if (limit.Settings.Count == LimitCount.Requests)
             request.Client.Trace?.Count(limit);
@@ -184,7 +192,7 @@ internal sealed class ClientLimits
         public Limit(LimitTable table, bool isHttp, EventLoop loop)
         {
             (Table, Settings) = (table, table.Settings);
-            _when = Settings.When is null ? null : CompiledCondition.Compile(Settings.When, loop.Rules);
+            _when = Settings.When is null ? null : GuardCondition.Compile(Settings.When, loop.Rules, isException: false);
             Key = Settings.Key.On == StickKey.Text ? new TextKey(Settings.Key.Name) : null;
             IsForRequests = isHttp && Settings.Count is not (LimitCount.OpenConnections or LimitCount.Connections);
             // A request limit whose action resets the connection is also checked at accept, unless it depends on the request's content.

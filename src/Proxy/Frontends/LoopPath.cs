@@ -47,6 +47,27 @@ internal sealed class LoopPath
     /// <summary>See <see cref="SitePath.Merges"/>.</summary>
     public Dictionary<LoopPath, LoopPath> Merges { get; } = [];
 
+    /// <summary>The entry itself, or the nearest one around it that has servers or a folder.</summary>
+    public SitePath Content { get => field ?? Settings; set; }
+
+    /// <summary>True if a path that is sent to the other entry's servers or folder names the content of this one.</summary>
+    public bool SharesContentWith(LoopPath other)
+    {
+        if (Content.ServerGroup is { } servers && servers == other.Settings.ServerGroup)
+            return true;
+        if (Content.Folder is not { } own || other.Settings.Folder is not { } others)
+            return false;
+        var folder = own.AsSpan().TrimEnd('/');
+        var root = others.AsSpan().TrimEnd('/');
+        return folder.StartsWith(root) && Settings.Prefix.AsSpan().StartsWith(folder[root.Length..]);
+    }
+
+    /// <summary>True if the entry has its own rules, or a rewrite has changed only the part of the path that the entry names.</summary>
+    /// <param name="received">A normalized path that it matches.</param>
+    public bool IntendsRewrite(ReadOnlySpan<byte> received, ReadOnlySpan<byte> rewritten) =>
+        (Settings.Guards & (GuardKinds.Rules | GuardKinds.BackendRules | GuardKinds.NamedRules)) != 0
+        || rewritten.EndsWith(received[(IsPattern ? Math.Max(received.LastIndexOf((byte)'/'), 0) : Prefix.Length)..]);
+
     /// <summary>Whether this path's backend already has the keys of the other path.</summary>
     public bool Includes(LoopPath other) => Settings.Includes.Contains(other.Settings.Backend);
 

@@ -49,7 +49,34 @@ internal sealed class PathMatches
         return null;
     }
 
+    /// <summary>Returns the guards of the site that entries without a target have replaced or lifted for the request's URL.</summary>
+    /// <param name="received">With the next, leaves out the entries whose exemption survives the rewrite; otherwise empty.</param>
+    /// <param name="rewritten">The normalized path after all rules.</param>
+    public GuardKinds FindReplaced(ReadOnlySpan<byte> received = default, ReadOnlySpan<byte> rewritten = default)
+    {
+        var replaced = GuardKinds.None;
+        foreach (var entry in Entries)
+        {
+            // An entry with a target has chosen its content itself.
+            if (entry.Settings.Role == PathRole.Addition && (received.IsEmpty || !entry.IntendsRewrite(received, rewritten)))
+                replaced |= entry.Settings.Replaces & ~GuardKinds.NamedRules;
+        }
+
+        return replaced;
+    }
+
     public bool HasGuard(LoopPath path, GuardKinds kind) => _guards.Contains((path, kind)) || _guardsInRules.Contains((path, kind));
+
+    public bool HasGuard(GuardKinds kinds)
+    {
+        foreach (var (_, kind) in _guards)
+        {
+            if ((kind & kinds) != 0)
+                return true;
+        }
+
+        return false;
+    }
 
     /// <summary>Notes a guard that need not run by itself, because it is among the rules that the request passes.</summary>
     public void AddGuardInRules(LoopPath path, GuardKinds kind) => _guardsInRules.Add((path, kind));
@@ -73,7 +100,7 @@ internal sealed class PathMatches
 
     public void Clear()
     {
-        if (Selected is null)
+        if (Selected is null && _guards.Count + _limits.Count == 0)
             return;
         Selected = Longest = RuleSource = null;
         Entries.Clear();

@@ -2,6 +2,8 @@ using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Frontends;
+using HaActors.Proxy.Matching;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Proxy.Listings;
 
@@ -16,7 +18,8 @@ internal sealed class ListingFilter
     // A name of 255 bytes, each of them escaped, and slashes.
     private const int MaxNameLength = 800;
 
-    private readonly LoopSite _site;
+    private readonly SiteGuards _guards;
+    private readonly PrivateFiles? _privateFiles;
     private readonly ListingKey _key;
     private readonly byte[] _written, _normalized;
     private readonly PathMatches _matches = new();
@@ -25,7 +28,8 @@ internal sealed class ListingFilter
     private ListingFilter(LoopSite site, ListingKey key)
     {
         var maxLength = Math.Max(key.Url.Length, key.OwnUrl.Length) + MaxNameLength;
-        _site = site.CopyForThread(maxLength);
+        _guards = site.CopyGuards(maxLength);
+        _privateFiles = site.FindTarget(Encoding.Latin1.GetBytes(key.OwnUrl), withPatterns: false).Backend.Http?.PrivateFiles;
         _key = key;
         _written = new byte[maxLength];
         _normalized = new byte[maxLength];
@@ -41,7 +45,16 @@ internal sealed class ListingFilter
         site is { Settings.Paths.Length: > 1 } ? new ListingFilter(site, key) : null;
 
     /// <param name="link">See <see cref="ListingPage.LinkTo"/>.</param>
-    public bool Shows(string link) => IsOpen(_key.OwnUrl, link) && (_key.Url == _key.OwnUrl || IsOpen(_key.Url, link));
+    public bool Shows(string link) => !IsPrivate(link) && IsOpen(_key.OwnUrl, link) && (_key.Url == _key.OwnUrl || IsOpen(_key.Url, link));
+
+    private bool IsPrivate(string link)
+    {
+        if (_privateFiles is null)
+            return false;
+        var path = Patterns.EncodeFilePath($"/{Path.Join(_key.Relative, Uri.UnescapeDataString(link))}");
+        var isGuarded = _passed.Any(guard => guard.Kind is GuardKinds.Allow or GuardKinds.Password or GuardKinds.Login);
+        return _privateFiles.IsHidden(path) || (!isGuarded && _privateFiles.FindClosingFolder(path) is not null);
+    }
 
     private bool IsOpen(string folder, string link)
     {
@@ -71,6 +84,7 @@ internal sealed class ListingFilter
     {
         var length = Encoding.Latin1.GetBytes(folder + link, _written);
         length = UriNormalizer.NormalizePath(_written.AsSpan(0, length), _normalized, out _);
-        _site.FindGuards(_normalized.AsSpan(0, length), ofSite, _matches);
+        _matches.Clear();
+        _guards.AddExact(_normalized.AsSpan(0, length), ofSite, _matches);
     }
 }

@@ -1,5 +1,4 @@
 using System.Text;
-using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Proxy.Matching;
 
@@ -30,27 +29,6 @@ internal static class LoosePath
 
         Ascii.ToLowerInPlace(buffer[..length], out _);
         return buffer[..length];
-    }
-
-    /// <summary>
-    /// Like <see cref="Write"/>, for a server that drops parameters before it decodes the path, so that <c>;a%2Fb</c> is one parameter.
-    /// </summary>
-    /// <param name="path">As it was received.</param>
-    /// <returns>Empty if the path has no parameter.</returns>
-    public static ReadOnlySpan<byte> WriteAsServlet(ReadOnlySpan<byte> path, Span<byte> buffer)
-    {
-        if (!path.Contains((byte)';'))
-            return default;
-        var length = 0;
-        var isParameter = false;
-        foreach (var character in path)
-        {
-            isParameter = character == ';' || (isParameter && character != '/');
-            if (!isParameter)
-                buffer[length++] = character;
-        }
-
-        return Write(buffer[..UriNormalizer.NormalizePath(buffer[..length], buffer, out _)], buffer);
     }
 
     private static ReadOnlySpan<byte> Trim(ReadOnlySpan<byte> segment)

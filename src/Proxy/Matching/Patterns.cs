@@ -47,6 +47,10 @@ public static class Patterns
     /// <summary>Escapes the characters that cannot appear in a request target, as UTF-8.</summary>
     public static string PercentEncode(string value) => Encoding.ASCII.GetString(PercentEncode(Encoding.UTF8.GetBytes(value)));
 
+    /// <summary>Returns the normalized URL path that names a file or folder.</summary>
+    internal static byte[] EncodeFilePath(string path) =>
+        PercentEncode(Encoding.UTF8.GetBytes(path.Replace("%", "%25").Replace("?", "%3F").Replace("#", "%23")));
+
     /// <summary>Escapes the bytes that cannot appear in a request target.</summary>
     internal static byte[] PercentEncode(byte[] value) => value.AsSpan().ContainsAnyExceptInRange((byte)'!', (byte)'~')
         ? Encoding.ASCII.GetBytes(string.Concat(value.Select(code => code is > 0x20 and < 0x7f ? $"{(char)code}" : $"%{code:X2}")))

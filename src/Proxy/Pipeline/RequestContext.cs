@@ -29,6 +29,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     /// <summary>Set only at a site with a waiting room.</summary>
     public WaitingVisit Waiting;
 
+    private readonly List<object> _counters = [];
     private PooledBuffer _received;
     private PooledBuffer _outgoing;
     private int _outgoingLength;
@@ -105,8 +106,10 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
 
     public bool IsReplay => Original is not null;
 
-    /// <summary>True in a replay whose refusals and logins apply to the <see cref="Original"/>.</summary>
-    public bool GuardsOriginal { get; set; }
+    /// <summary>Set in a replay whose refusals, logins and limits apply to the <see cref="Original"/>.</summary>
+    public NameKind NameKind { get; set; }
+
+    public bool IsForSite => Site is not null;
 
     public string? BackendName => Backend?.Name;
 
@@ -235,7 +238,18 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     public void TakePass(PassCookie cookie) => Waiting = cookie.Take(head, _received.Span);
 
     public void OnChecked(LimitTable limit, in LimitSource source, bool isCounted) =>
-        (_counts ??= new RequestCounts()).Add(limit, source, isCounted ? loop.Now : null);
+        ((Original ?? this)._counts ??= new RequestCounts()).Add(limit, source, isCounted ? loop.Now : null);
+
+    public bool TryCountOnce(object counter)
+    {
+        var counters = (Original ?? this)._counters;
+        if (counters.Contains(counter))
+            return false;
+        counters.Add(counter);
+        return true;
+    }
+
+    public ReadOnlySpan<byte> GetOriginalPath(bool isFinal) => Original!.View(isFinal ? Original.ChangesIfAny : null).NormalizedPath;
 
     /// <inheritdoc cref="RequestCounts.OnRefused"/>
     public int OnRefusedByLimit() => _counts?.OnRefused(loop.Now) ?? 0;
@@ -424,7 +438,8 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         IsFileMissing = false;
         ServesFile = false;
         Original = null;
-        GuardsOriginal = false;
+        NameKind = NameKind.None;
+        _counters.Clear();
         Backend = SubrequestBackend = null;
         BackendRules = null;
         User = null;

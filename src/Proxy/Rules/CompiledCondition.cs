@@ -84,7 +84,9 @@ internal abstract class CompiledCondition
 
     private sealed class Negation(CompiledCondition part) : CompiledCondition
     {
-        public override bool Evaluate(in MessageView message) => !part.Evaluate(message);
+        public override bool Evaluate(in MessageView message) => message.Role == TestRole.None
+            ? !part.Evaluate(message)
+            : !part.Evaluate(message with { Role = GuardCondition.Negate(message.Role) });
     }
 
     private sealed class StatusCondition(int first, int last) : CompiledCondition

@@ -13,7 +13,18 @@ internal sealed class CompiledRule
     public CompiledRule(HttpRule rule, RuleEnvironment environment)
     {
         (Source, Action) = (rule, rule.Action);
-        When = rule.When is null ? null : CompiledCondition.Compile(rule.When, environment);
+        IsGuard = rule.Action is HttpAction.Deny or HttpAction.BasicAuth or HttpAction.ForwardAuth or HttpAction.Return { Status: >= 400 }
+            or HttpAction.ReturnFile { Head.Status: >= 400 };
+        var decidesAccess = IsGuard || rule.Action is HttpAction.Allow or HttpAction.Track or HttpAction.TrackKey;
+        if (rule.When is { } when)
+        {
+            When = decidesAccess
+                ? GuardCondition.Compile(when, environment, isException: rule.Action is HttpAction.Allow)
+                : CompiledCondition.Compile(when, environment);
+        }
+
+        ReadsPath = decidesAccess && GuardCondition.ReadsPath(rule.When);
+        GuardsPath = ReadsPath && GuardCondition.ReadsPath(rule.When, TestRole.Guard);
         var (name, _) = GetNameAndText(rule.Action);
         Name = Encoding.ASCII.GetBytes(name);
         LowerName = Encoding.ASCII.GetBytes(name.ToLowerInvariant());
@@ -38,7 +49,6 @@ internal sealed class CompiledRule
             (Rates, Key) = (environment.Rates.GetRates(keyed.Table, keyed.Period, hasHashes: true), new TextKey(keyed.Key));
         LoginBackend = rule.Action is HttpAction.ForwardAuth login ? environment.GetBackend(login.Backend) : null;
         Response = LocalResponses.Serialize(rule.Action);
-        GuardsPage = PageRules.MayGuardPage(rule);
         Lists = environment.Lists;
         Quotas = [.. rule.Quotas()];
     }
@@ -83,8 +93,18 @@ internal sealed class CompiledRule
     /// <summary>Those of the rule's loop.</summary>
     public ListSlots Lists { get; }
 
-    /// <summary>See <see cref="PageRules.MayGuardPage"/>.</summary>
-    public bool GuardsPage { get; }
+    /// <summary>True if it refuses a request or requires a login. Redirects are left out, because sites redirect /a.html to /a.</summary>
+    public bool IsGuard { get; }
+
+    /// <summary>True if it decides about access by the path.</summary>
+    public bool ReadsPath { get; }
+
+    /// <summary>True if it does so other than by an exception.</summary>
+    public bool GuardsPath { get; }
+
+    public RuleTraits Traits => (IsGuard ? RuleTraits.Guard : 0) | (ReadsPath ? RuleTraits.PathGuard : 0)
+        | (IsGuard && !Source.IsMandatory ? RuleTraits.WrittenGuard : 0)
+        | (Action is HttpAction.SetPath or HttpAction.ReplacePath && !Source.IsMandatory ? RuleTraits.Rewrite : 0);
 
     /// <summary>See <see cref="HttpRule.Quotas"/>.</summary>
     public HttpCondition.TrackedRate[] Quotas { get; }

@@ -15,12 +15,7 @@ namespace HaActors.Proxy.Rules;
 /// <param name="seesChanges">See <see cref="RuleSet"/>.</param>
 internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment, bool seesChanges)
 {
-    private readonly HttpRuleSettings _settings = settings;
-
     public RuleSet Rules { get; } = new(RouteRules.ForRequests(settings), environment, seesChanges);
-
-    /// <summary>Only a folder with clean URLs needs these.</summary>
-    public PageRules PageRules => field ??= PageRules.Select(_settings, Rules);
 
     public RuleSet ResponseRules { get; } = new(settings.ResponseRules, environment, seesChanges);
 
@@ -43,6 +38,9 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
 
     /// <summary>True if the servers get the requests for which <see cref="Folder"/> has no file.</summary>
     public bool FallsBackToServers { get; } = settings is HttpPoolSettings { Route.Target: RouteTarget.Servers, Php: null };
+
+    /// <summary>True for the backend of a site that has servers or a folder.</summary>
+    public bool HasContent { get; } = settings is HttpPoolSettings { Route.Target: RouteTarget.Servers or RouteTarget.Folder };
 
     /// <summary>See <see cref="HttpPoolSettings.Php"/>.</summary>
     public CompiledPhp? Php { get; } = settings is HttpPoolSettings { Php: { } php, Folder: var folder, Route: var route }
@@ -86,6 +84,13 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
 
     /// <summary>The folder that a backend serves, or null.</summary>
     public StaticFolder? Folder { get; } = (settings as HttpPoolSettings)?.Folder;
+
+    /// <summary>See <see cref="HttpPoolSettings.PrivateFiles"/>.</summary>
+    public PrivateFiles? PrivateFiles { get; } =
+        settings is HttpPoolSettings { PrivateFiles: { } files, Folder: { } root } ? new PrivateFiles(files, root) : null;
+
+    /// <summary>True if the site or path admits only some networks.</summary>
+    public bool HasAllowList { get; } = settings is HttpPoolSettings { Route.Allowed: not null };
 
     public bool HasCache { get; } = settings is HttpPoolSettings { Cache: not null };
 

@@ -63,7 +63,17 @@ internal interface IRequestState
     /// <summary>True for a copy of a request that has been counted already.</summary>
     bool IsReplay { get; }
 
+    bool IsForSite { get; }
+
+    NameKind NameKind { get; }
+
     TrackedRates Tracked { get; }
+
+    /// <summary>In a replay: returns the normalized path of the original, as it was received or after all rules.</summary>
+    ReadOnlySpan<byte> GetOriginalPath(bool isFinal);
+
+    /// <summary>Returns false if a limit or table has already counted the request, under any of its names.</summary>
+    bool TryCountOnce(object counter);
 
     /// <summary>Called for each limit that applies to the request.</summary>
     void OnChecked(LimitTable limit, in LimitSource source, bool isCounted);

@@ -232,29 +232,6 @@ internal sealed class MessageChanges(RuleEnvironment environment)
         Normalized.Reset();
     }
 
-    /// <summary>Shows rules another target. The caller must pass the result to <see cref="RestoreTarget"/>.</summary>
-    public (PooledBuffer, int, int) SubstituteTarget(ReadOnlySpan<byte> prefix, ReadOnlySpan<byte> path, ReadOnlySpan<byte> query)
-    {
-        var saved = (_target, _pathLength, _targetLength);
-        _target = environment.Memory.RentBuffer();
-        var writer = new HeadWriter(_target.Span);
-        writer.Add(prefix);
-        writer.Add(path);
-        _pathLength = writer.Length;
-        writer.Add(query);
-        _targetLength = writer.Length;
-        Failed |= writer.Overflowed;
-        Normalized.Reset();
-        return saved;
-    }
-
-    public void RestoreTarget((PooledBuffer, int, int) saved)
-    {
-        _target.Return();
-        (_target, _pathLength, _targetLength) = saved;
-        Normalized.Reset();
-    }
-
     private void SetVariable(FieldLines variables, CompiledRule rule, scoped in MessageView message, UriForm form)
     {
         var before = variables.Length;

@@ -1,5 +1,6 @@
 using HaActors.Net.Native.Network;
 using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Matching;
 using HaActors.Proxy.Preface;
 
 namespace HaActors.Proxy.Rules;
@@ -28,6 +29,18 @@ internal readonly ref struct MessageView(
 
     /// <summary>The request that is being processed. Null for connection rules.</summary>
     public IRequestState? State { get; init; }
+
+    public bool IsForSite => State is { IsForSite: true };
+
+    /// <summary>Set by a <see cref="GuardCondition"/> for its tests, like the next three.</summary>
+    public TestRole Role { get; init; }
+
+    public NameKind NameKind { get; init; }
+
+    public ReadingKind ReadingKind { get; init; }
+
+    /// <summary>Replaces the path, unless it is empty.</summary>
+    public ReadOnlySpan<byte> Reading { get; init; }
 
     /// <summary>The name that a basic-auth rule has verified, or empty.</summary>
     public ReadOnlySpan<byte> User => State?.User;

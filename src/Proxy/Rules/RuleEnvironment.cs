@@ -2,6 +2,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Limits;
+using HaActors.Proxy.Matching;
 
 namespace HaActors.Proxy.Rules;
 
@@ -16,6 +17,9 @@ internal sealed class RuleEnvironment(LoopMemory memory)
     public required RateTableRegistry Rates { get; init; }
 
     public ListSlots Lists { get; } = new();
+
+    /// <summary>Those of the path that a guard has tested last.</summary>
+    public PathReadings Readings { get; } = new();
 
     /// <summary>Returns a backend of the configuration that is being compiled.</summary>
     public required Func<string, IRuleBackend> GetBackend { get; init; }

@@ -28,16 +28,28 @@ internal sealed class RuleSet
         _rules = rules;
         _index = HostIndex.Create(rules);
         _seesChanges = seesChanges;
+        Traits = rules.Aggregate(RuleTraits.None, (traits, rule) => traits | rule.Traits);
     }
 
     public bool IsEmpty => _rules.Length == 0;
 
+    public RuleTraits Traits { get; }
+
+    /// <summary>Compares the text, because each path has its own compiled copy of the rules that it inherits.</summary>
+    public bool Contains(CompiledRule rule)
+    {
+        foreach (var own in _rules)
+        {
+            if (own.Source.Description == rule.Source.Description)
+                return true;
+        }
+
+        return false;
+    }
+
     /// <summary>Returns the rules at some positions, without compiling them again.</summary>
     public RuleSet Where(Func<int, bool> isKept) =>
         _rules.Where((_, i) => isKept(i)).ToArray() is [_, ..] kept ? new(kept, _seesChanges) : Empty;
-
-    /// <summary>Returns the same rules, with conditions that see the changes of a message.</summary>
-    public RuleSet SeeingChanges() => new(_rules, seesChanges: true);
 
     /// <summary>Returns the changes that conditions and templates may see, or null.</summary>
     public MessageChanges? VisibleChanges(MessageChanges changes) => _seesChanges ? changes : null;
@@ -55,7 +67,8 @@ internal sealed class RuleSet
             var isSkipped = cursor.IsAllowed && rule.Backend is null && !rule.Source.IsMandatory;
             if (isSkipped || (rule.When is not null && !rule.When.Evaluate(message)))
                 continue;
-            message.Client.Trace?.AddRule(rule.Source, hasBackend: cursor.Backend is not null);
+            if (message.Client.Trace is { } trace && message.State is not { IsReplay: true })
+                trace.AddRule(rule.Source, hasBackend: cursor.Backend is not null);
             switch (rule.Action)
             {
                 case HttpAction.UseBackend:
@@ -64,7 +77,9 @@ internal sealed class RuleSet
                 case HttpAction.Allow:
                     cursor.IsAllowed = true;
                     break;
-                case HttpAction.Track or HttpAction.TrackKey when message.State is { IsReplay: true }:
+                case HttpAction.Track or HttpAction.TrackKey when message.State is { IsReplay: true, NameKind: NameKind.None }:
+                case HttpAction.Track when message.State is { } state && !state.TryCountOnce(rule.Rates!) && state.IsReplay:
+                case HttpAction.SetVariable when message.State is { NameKind: NameKind.Fallback or NameKind.Router }:
                 case HttpAction.TrackKey keyed when message.State!.Tracked.TryCount(keyed.Table, rule.Rates!, rule.Key!, message):
                     break;
                 case HttpAction.Track track:
@@ -109,6 +124,23 @@ internal sealed class RuleSet
 
         return null;
     }
+}
+
+/// <summary>The kinds of rules that make a request's other names worth checking.</summary>
+[Flags]
+internal enum RuleTraits
+{
+    None = 0,
+
+    /// <summary>See <see cref="CompiledRule.IsGuard"/>. It may come from an access key.</summary>
+    Guard = 1,
+    WrittenGuard = 2,
+
+    /// <summary>See <see cref="CompiledRule.ReadsPath"/>.</summary>
+    PathGuard = 4,
+
+    /// <summary>A written rule that changes the path.</summary>
+    Rewrite = 8,
 }
 
 /// <summary>A message's progress through a <see cref="RuleSet"/>. The default value is the start.</summary>

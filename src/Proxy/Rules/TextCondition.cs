@@ -15,7 +15,7 @@ namespace HaActors.Proxy.Rules;
 /// The normalized form keeps other spellings from bypassing a rule. The form that the server receives is needed to match values such as
 /// <c>%2F</c> or <c>example.com:8080</c>, because normalization removes the escape and the port.
 /// </summary>
-internal sealed class TextCondition : CompiledCondition
+internal sealed partial class TextCondition : CompiledCondition
 {
     private static readonly string[] DotsInLiteral = ["..", "/./", "%2e"];
     private static readonly string[] DotsInRegex = [@"\.\.", @"/\./", @"\.{2", "[.][.]", "%2e"];
@@ -58,6 +58,7 @@ internal sealed class TextCondition : CompiledCondition
         _upperEscapes = forms.UpperEscapes is null ? null : new TextMatcher(test, forms.UpperEscapes, buffer);
         _hasNonAsciiValue = !test.Values.All(value => Ascii.IsValid(value));
         _detectsDotSegments = forms.DetectsDotSegments;
+        _guard = forms.Guard;
     }
 
     public override IEnumerable<byte[]>? RequiredHosts =>
@@ -67,10 +68,10 @@ internal sealed class TextCondition : CompiledCondition
 
     public override bool Evaluate(in MessageView message) => _subject switch
     {
-        HttpSubject.Path or HttpSubject.Url => message.Request is not null && MatchesTarget(message),
+        HttpSubject.Path or HttpSubject.Url => message.Request is not null && MatchesInRole(message),
         HttpSubject.Method => message.Request is { } request && _asWritten.Matches(request.MethodText(message.Bytes)),
         HttpSubject.Variable => (message.TryGetVariable(_name, out var value) && _asWritten.Matches(value))
-            || (message.TryGetNormalizedVariable(_name, out var normalized) && _asWritten.Matches(normalized)),
+            || (!NeedsSentPath(message) && message.TryGetNormalizedVariable(_name, out var normalized) && _asWritten.Matches(normalized)),
         HttpSubject.ServerName => MatchesServerName(message.Preface.ServerName),
         HttpSubject.TerminatedServerName => MatchesServerName(message.TlsServerName),
         HttpSubject.Alpn => MatchesProtocol(message.Preface.Protocols),
@@ -106,11 +107,11 @@ internal sealed class TextCondition : CompiledCondition
 
         if ((isTarget || _subject == HttpSubject.Query) && test.Values.Any(value => value.Contains('%')))
         {
-            var upper = values.Select(value => WithEscapeCase(value, new byte[value.Length], true).ToArray());
+            var upper = values.Select(value => UriNormalizer.WithEscapeCase(value, new byte[value.Length], true).ToArray());
             forms = forms with { UpperEscapes = test.Match == HttpMatch.Regex ? forms.AsWritten : new TextValues(test, upper) };
         }
 
-        return forms;
+        return isTarget ? forms with { Guard = new GuardValues(test, (forms.Normalized ?? forms.AsWritten).Literals) } : forms;
     }
 
     private bool MatchesServerName(ReadOnlySpan<byte> name) =>
@@ -210,19 +211,8 @@ internal sealed class TextCondition : CompiledCondition
     private bool MatchesInAnyEscapeCase(ReadOnlySpan<byte> sent) =>
         _asWritten.Matches(sent)
         || (_upperEscapes is not null
-            && (_upperEscapes.Matches(WithEscapeCase(sent, _buffer, isUpper: true))
-                || _asWritten.Matches(WithEscapeCase(sent, _buffer, isUpper: false))));
-
-    private static Span<byte> WithEscapeCase(ReadOnlySpan<byte> text, Span<byte> buffer, bool isUpper)
-    {
-        for (var i = 0; i < text.Length; i++)
-        {
-            var isHexLetter = (text[i] | 0x20) is >= 'a' and <= 'f' && text[..i] is [.., (byte)'%'] or [.., (byte)'%', _];
-            buffer[i] = (byte)(!isHexLetter ? text[i] : isUpper ? text[i] & ~0x20 : text[i] | 0x20);
-        }
-
-        return buffer[..text.Length];
-    }
+            && (_upperEscapes.Matches(UriNormalizer.WithEscapeCase(sent, _buffer, isUpper: true))
+                || _asWritten.Matches(UriNormalizer.WithEscapeCase(sent, _buffer, isUpper: false))));
 
     // Clients escape letters outside ASCII. Decoding only those bytes lets regular expressions and converters see the letters, and cannot
     // produce a separator or another escape.
@@ -320,5 +310,6 @@ internal sealed class TextCondition : CompiledCondition
     }
 
     private sealed record ValueForms(
-        TextValues AsWritten, bool DetectsDotSegments, TextValues? Normalized = null, TextValues? UpperEscapes = null);
+        TextValues AsWritten, bool DetectsDotSegments, TextValues? Normalized = null, TextValues? UpperEscapes = null,
+        GuardValues? Guard = null);
 }

@@ -26,7 +26,8 @@ internal sealed class BackendSelectionStage() : RequestStage("backend-selection"
             ForwardedPrefix.Filter(request);
         }
 
-        request.Client.Trace?.Add("backend", backend.Name);
+        if (!request.IsReplay)
+            request.Client.Trace?.Add("backend", backend.Name);
         if (request.BackendRules?.Php is not { RunsOneProgram: true })
             return StageResult.Continue;
         request.Script = PhpScript.Program;

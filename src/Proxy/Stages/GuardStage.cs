@@ -14,7 +14,7 @@ internal sealed class GuardStage(RuleStage rules) : RequestStage("guards")
         {
             if (path.Rules?.GetGuard(kind) is not { } guards)
                 return request.Fail(503, $"the guards of {path.Settings.Prefix} are not loaded", SessionOutcome.NoServer);
-            if (request.Client.Trace is { } trace && !request.Paths.Entries.Contains(path))
+            if (request.Client.Trace is { } trace && !request.IsReplay && !request.Paths.Entries.Contains(path))
                 trace.Add(Name, $"those of {path.Settings.Prefix} apply too");
             if (rules.Apply(guards, request) is var result and not StageResult.Continue)
                 return result;

@@ -1,6 +1,7 @@
 using HaActors.Net.Model;
 using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Pipeline;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Proxy.Stages;
 
@@ -21,8 +22,22 @@ internal sealed class LimitStage() : RequestStage("limits")
         return Enforce(decision, request);
     }
 
-    /// <summary>Applies the limits that <see cref="LoopSite.AddFile"/> has found after this stage.</summary>
-    public static StageResult OnFile(RequestContext request) => request.Paths.HasPendingLimits
+    /// <summary>Returns the traits of all rules and limits that a request may meet under any name.</summary>
+    public static RuleTraits FindTraits(RequestContext request)
+    {
+        var traits = request.Http.Rules.Traits | (request.Site?.Traits ?? request.BackendRules?.Rules.Traits ?? RuleTraits.None);
+        var hasLimit = request.Site is { Settings.Id: var site }
+            && (request.Frontend.Limits.ReadsPath(site) || FindSiteLimits(request).ReadsPath(site));
+        return hasLimit ? traits | RuleTraits.PathGuard : traits;
+    }
+
+    /// <summary>Counts the original of a replay against the limits that apply only to the replay's path.</summary>
+    public static StageResult OnReplay(RequestContext copy) => copy.Site is null || copy.Frontend.Limits.IsEmpty
+        ? StageResult.Continue
+        : Enforce(copy.Frontend.Limits.OnRequest(copy.View(), copy.Site.Settings.Id, copy.Paths, FindSiteLimits(copy)), copy.Original!);
+
+    /// <summary>Applies the limits of the entries that were found after this stage.</summary>
+    public static StageResult OnPaths(RequestContext request) => request.Paths.HasPendingLimits
         ? Enforce(FindSiteLimits(request).OnPaths(request.View(), request.Paths), request)
         : StageResult.Continue;
 

@@ -2,6 +2,7 @@ using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Pipeline;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Proxy.Stages;
 
@@ -38,7 +39,7 @@ internal sealed class RequestReplay(EventLoop loop, RuleStage frontendRules, Req
 
     /// <summary>Returns the request with another path, before any rule. Null if its head becomes too long.</summary>
     /// <param name="path">Must not be in the loop's head buffer.</param>
-    public RequestContext? Begin(RequestContext request, scoped ReadOnlySpan<byte> path)
+    public RequestContext? Begin(RequestContext request, scoped ReadOnlySpan<byte> path, NameKind kind = NameKind.None)
     {
         var buffer = loop.Memory.HeadBuffer[..loop.Memory.BufferSize];
         var writer = new HeadWriter(buffer);
@@ -46,6 +47,14 @@ internal sealed class RequestReplay(EventLoop loop, RuleStage frontendRules, Req
         if (writer.Overflowed || Copy.Head.ParseLike(request.Head, buffer[..writer.Length]) != HeadError.None)
             return null;
         Copy.BeginReplay(request, writer.Written);
+        Copy.NameKind = kind;
+        // A fallback does not change what the rules have concluded from the requested path.
+        if (kind is NameKind.Fallback or NameKind.Router)
+        {
+            Copy.Changes.Variables.TryAppend(request.Changes.Variables.All);
+            Copy.Changes.NormalizedVariables.TryAppend(request.Changes.NormalizedVariables.All);
+        }
+
         return Copy;
     }
 
@@ -56,7 +65,9 @@ internal sealed class RequestReplay(EventLoop loop, RuleStage frontendRules, Req
         var path = copy.Site?.Select(copy.Head, copy.Bytes, copy.Paths);
         copy.Rules.Backend = path?.Backend ?? copy.Original!.Backend;
         copy.SiteHeaders = (copy.Paths.Longest ?? path)?.Backend.Http?.SiteHeaders;
-        var result = frontendRules.OnRequest(copy);
+        var result = copy.NameKind == NameKind.None ? StageResult.Continue : LimitStage.OnReplay(copy);
+        if (result == StageResult.Continue)
+            result = frontendRules.OnRequest(copy);
         for (var i = 0; i < backendStages.Length && result == StageResult.Continue; i++)
             result = backendStages[i].OnRequest(copy);
         return result == StageResult.Continue && copy.BackendRules is null

@@ -123,6 +123,28 @@ internal sealed class RuleStage(RuleOwner owner, PasswordChecks passwords, Reque
         return false;
     }
 
+    /// <summary>The access keys of entries are left out, because they apply without a replay.</summary>
+    private static bool GuardsOriginal(CompiledRule rule, RequestContext copy) => rule is { IsGuard: true, Source.IsMandatory: false }
+        && copy.NameKind switch
+        {
+            NameKind.None => false,
+            NameKind.Alias => rule.GuardsPath || !HasMet(copy.Original!, rule),
+            NameKind.Page => rule.ReadsPath,
+            _ => true,
+        };
+
+    /// <summary>True if the request's own path has a rule too, and so has passed it or is exempt from it.</summary>
+    private static bool HasMet(RequestContext request, CompiledRule rule)
+    {
+        foreach (var entry in request.Paths.Entries)
+        {
+            if (entry.Backend.Http?.Rules.Contains(rule) == true)
+                return true;
+        }
+
+        return request.Http.Rules.Contains(rule) || request.BackendRules!.Rules.Contains(rule);
+    }
+
     private StageResult PerformInOrder(CompiledRule rule, RequestContext request, scoped in MessageView view)
     {
         if (!IsLogin(rule))
@@ -145,7 +167,9 @@ internal sealed class RuleStage(RuleOwner owner, PasswordChecks passwords, Reque
     private StageResult PerformInReplay(CompiledRule rule, RequestContext copy, scoped in MessageView view)
     {
         var request = copy.Original!;
-        var applies = copy.GuardsOriginal && rule.GuardsPage;
+        var applies = GuardsOriginal(rule, copy);
+        if (applies)
+            request.Client.Trace?.AddRule(rule.Source, hasBackend: true);
         if (!IsLogin(rule))
             return applies ? Respond(rule, request, view) : StageResult.Continue;
         var result = applies && !HasPassed(request, rule) ? LogIn(rule, request, copy, view) : StageResult.Continue;

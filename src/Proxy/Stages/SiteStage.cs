@@ -1,8 +1,10 @@
 using System.Text;
 using HaActors.Net.Model;
+using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Pipeline;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Proxy.Stages;
 
@@ -19,6 +21,7 @@ internal sealed class SiteStage(EventLoop loop) : RequestStage("site")
         request.Site = site;
         request.SkipsLog = !(request.Paths.FindLogSetting() ?? site.Settings.IsLogged);
         request.Rules.Backend = path.Backend;
+        KeepPathIfUnguarded(request, site, path);
         request.SiteHeaders = (request.Paths.Longest ?? path).Backend.Http?.SiteHeaders;
         if (request.Client.Trace is { } trace)
         {
@@ -27,6 +30,26 @@ internal sealed class SiteStage(EventLoop loop) : RequestStage("site")
         }
 
         return StageResult.Continue;
+    }
+
+    /// <summary>Without guards and rewrites, servers get a path with dot segments as it was sent, unless those change its target.</summary>
+    private static void KeepPathIfUnguarded(RequestContext request, LoopSite site, LoopPath selected)
+    {
+        var sent = request.Head.Path(request.Bytes);
+        if (!UriNormalizer.MayNeedNormalizing(sent, query: default) || LimitStage.FindTraits(request) != RuleTraits.None
+            || selected.Backend.Http is not { FallsBackToServers: true } rules)
+        {
+            return;
+        }
+
+        var target = request.Head.Normalized;
+        target.Load(sent, request.Head.Query(request.Bytes));
+        // Removing a prefix from /app/../app/a would lead above the server's root.
+        if (target.HasDotSegments && (rules.StrippedPrefix is [] || target.IsAmbiguous)
+            && site.FindTarget(sent, withPatterns: true) == site.FindTarget(target.Path, withPatterns: true))
+        {
+            target.KeepDotSegments();
+        }
     }
 
     /// <summary>Behind a trusted proxy, the client's scheme can differ from that of the connection.</summary>

@@ -21,7 +21,7 @@ internal static class StageList
         var replay = new RequestReplay(loop, frontendRules, [selection, guards, pathRules]);
         var headers = new SiteHeaderStage();
         var fallback = new FallbackStage(loop, replay, [headers, pathRules, frontendRules]);
-        var fileGuards = new FileGuards(loop, new RuleStage(RuleOwner.Backend, passwords, replay), replay);
+        var resourceGuards = new ResourceGuards(loop, new RuleStage(RuleOwner.Backend, passwords, replay), replay);
         return
         [
             // First, so that it sees a response after all rules and other filters.
@@ -41,8 +41,9 @@ internal static class StageList
             new LocationStage(),
             guards,
             pathRules,
+            resourceGuards,
             headers,
-            new StaticFolderStage(loop, files, fileGuards, fallback),
+            new StaticFolderStage(loop, files, resourceGuards, fallback),
             // After the logins, so that only an admitted client can occupy memory.
             new BufferStage(),
             // Last, so that it serves only what passed all logins, and stores a response before rules and filters change it.

@@ -9,11 +9,12 @@ using HaActors.Proxy.Core;
 using HaActors.Proxy.Folders;
 using HaActors.Proxy.Listings;
 using HaActors.Proxy.Pipeline;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Proxy.Stages;
 
 /// <summary>Serves the folder of a backend with <c>root</c>. A file that is in memory is served without allocating or locking.</summary>
-internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, FileGuards guards, FallbackStage fallback)
+internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, ResourceGuards guards, FallbackStage fallback)
     : RequestStage("static-folder")
 {
     // The fetch's own timer resumes the request first.
@@ -153,6 +154,8 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, FileG
         var result = guards.Check(request, file, out var refusal);
         if (result != StageResult.Continue)
             return result;
+        if (rules.PrivateFiles is { } files && !request.IsFileMissing && RefusePrivate(request, files, file) is { } refused)
+            return refused;
         if (refusal is not null)
             return _responder.RefuseScript(request, new Refusal(RefusalKind.Script, refusal));
         if (file.Script is { } script && !rules.Php!.Lists(script.Path))
@@ -161,6 +164,23 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, FileG
             fallback.Prepare(request, file);
         request.ServesFile = file.Script is null;
         return file.Match == FileMatch.Listing ? _listings.Begin(request, file) : _responder.Respond(request, file);
+    }
+
+    /// <summary>Returns null if the file is open. The site's own login or <c>allow</c> takes the place of an .htaccess.</summary>
+    private StageResult? RefusePrivate(RequestContext request, PrivateFiles files, StaticFile file)
+    {
+        if (files.IsHidden(file.OwnPath))
+        {
+            const string hidden = "The name is that of a backup, dump, database, log or key. To serve the file, add its name to unhide.";
+            return _responder.RefuseScript(request, new Refusal(RefusalKind.Script, hidden));
+        }
+
+        var hasAllowList = request.Paths.Selected is null ? request.BackendRules!.HasAllowList : request.Paths.HasGuard(GuardKinds.Allow);
+        if (request.HasLogin || hasAllowList || files.FindClosingFolder(file.OwnPath) is not { } folder)
+            return null;
+        request.Refusal = new Refusal(
+            RefusalKind.Script, $"{folder}/.htaccess closes the file. Give its path a login or allow, or add its name to unhide.");
+        return _responder.SendErrorPage(request, 403);
     }
 
     /// <summary>Returns false if the request must wait for a lookup. A free thread refreshes a file that will soon expire.</summary>

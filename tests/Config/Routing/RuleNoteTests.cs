@@ -14,10 +14,7 @@ public sealed class RuleNoteTests : IDisposable
         @"sends $1 as text. For the group, write \1")]
     [InlineData("response-rules = [\"replace-header Location (a)(b) ${2}$3\"]", @"sends ${2} as text. For the group, write \2,")]
     [InlineData("rules = [\"replace-path ^/item/(?:.*) /price/$1\"]", null)]
-    [InlineData("clean-urls = on, rules = [\"deny if { path /about }\"]", "does not cover /about.html")]
-    [InlineData("clean-urls = on, rules = [\"deny if { path /about /about.html /a.txt /b/ }\"]", null)]
-    [InlineData("clean-urls = on, rules = [\"deny if { path-beg /about }\", \"redirect location /b if { path /a }\"]", null)]
-    [InlineData("rules = [\"deny if { path /about }\"]", null)]
+    [InlineData("clean-urls = on, rules = [\"deny if { path /about }\"]", null)]
     [InlineData("paths.\"*.js\".forward-auth-headers = [X-Group]", "Repeat forward-auth in the pattern")]
     [InlineData("paths.\"*.js\" { forward-auth = \"http://10.77.0.12/\", forward-auth-headers = [X-Group] }", null)]
     public void Setting_that_does_less_than_it_seems_to_is_noted(string keys, string? note) => AssertNote(keys, note);

@@ -23,13 +23,22 @@ internal sealed class NormalizedTarget
     /// </summary>
     public bool HasDotSegments { get; private set; }
 
+    /// <summary>
+    /// True if servers disagree about the object that the path names, so that <see cref="Path"/> may name another one. That is a path with
+    /// dot segments and with characters that only some servers take for separators, such as <c>/files/a%2F..%2Fb</c>.
+    /// </summary>
+    public bool IsAmbiguous { get; private set; }
+
     public ReadOnlySpan<byte> Path => _buffer.AsSpan(0, _pathLength);
 
     /// <summary>The path with the query.</summary>
     public ReadOnlySpan<byte> Url => _buffer.AsSpan(0, _length);
 
     /// <summary>Prepares for another target.</summary>
-    public void Reset() => _isLoaded = Differs = HasDotSegments = false;
+    public void Reset() => _isLoaded = Differs = HasDotSegments = IsAmbiguous = false;
+
+    /// <summary>Lets the server receive the path as it was sent, although it has been read.</summary>
+    public void KeepDotSegments() => HasDotSegments = IsAmbiguous = false;
 
     /// <summary>Normalizes the target, unless that has been done since the last <see cref="Reset"/>.</summary>
     public void Load(ReadOnlySpan<byte> path, ReadOnlySpan<byte> query)
@@ -45,5 +54,22 @@ internal sealed class NormalizedTarget
         _pathLength = UriNormalizer.NormalizePath(path, _buffer, out var hasDotSegments);
         _length = _pathLength + UriNormalizer.NormalizeQuery(query, _buffer.AsSpan(_pathLength));
         HasDotSegments = hasDotSegments;
+        IsAmbiguous = hasDotSegments && HasDisputedSeparator(path);
+    }
+
+    private static bool HasDisputedSeparator(ReadOnlySpan<byte> path)
+    {
+        for (var i = 0; i < path.Length; i++)
+        {
+            if (path[i..] is [(byte)'\\' or (byte)';', ..] or [(byte)'/', (byte)'/', ..])
+                return true;
+            if (path[i..] is [(byte)'%', var high, var low, ..]
+                && ((char)high, (char)(low | 0x20)) is ('2', 'f') or ('3', 'b') or ('5', 'c'))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 }

@@ -82,6 +82,18 @@ internal static class UriNormalizer
         return nameLength + 1 + port.Length;
     }
 
+    /// <summary>Copies a text, and changes only the case of its escapes.</summary>
+    public static Span<byte> WithEscapeCase(ReadOnlySpan<byte> text, Span<byte> buffer, bool isUpper)
+    {
+        for (var i = 0; i < text.Length; i++)
+        {
+            var isHexLetter = (text[i] | 0x20) is >= 'a' and <= 'f' && text[..i] is [.., (byte)'%'] or [.., (byte)'%', _];
+            buffer[i] = (byte)(!isHexLetter ? text[i] : isUpper ? text[i] & ~0x20 : text[i] | 0x20);
+        }
+
+        return buffer[..text.Length];
+    }
+
     /// <summary>1 or 2 for a dot segment, otherwise 0. Servlet containers ignore parameters, so <c>..;x</c> is a dot segment too.</summary>
     private static int CountDots(ReadOnlySpan<byte> segment)
     {

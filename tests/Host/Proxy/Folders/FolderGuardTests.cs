@@ -89,9 +89,9 @@ public sealed class FolderGuardTests : SiteProxyTest
     }
 
     [Theory]
-    [InlineData("\"deny if { path /admin }\"", 403, 200)]
+    [InlineData("\"deny if { path /admin }\"", 403, 403)]
     [InlineData("\"allow if { path /admin }\", \"deny\"", 200, 403)]
-    public async Task Condition_on_the_short_name_applies_only_to_that(string rules, int shortName, int fileName)
+    public async Task Guard_for_the_short_name_covers_the_file_but_its_exception_does_not(string rules, int shortName, int fileName)
     {
         Start($"rules = [{rules}]");
 

@@ -33,14 +33,28 @@ public sealed class FolderCheckTests : PhpTest
     [InlineData("Require all denied", "password-file = \"@USERS\"", false)]
     [InlineData("Require all denied", "password-file = \"@USERS\", paths.\"/a\".password-file = \"\"", true)]
     [InlineData("Require all denied", "paths.\"/a/data\".compress = on", true)]
-    public void Open_folder_whose_htaccess_denies_everyone_is_named(string rules, string keys, bool isNamed)
+    public void Open_folder_without_php_whose_htaccess_denies_everyone_is_named(string rules, string keys, bool isNamed)
     {
         Write(rules, "a/data/.htaccess");
 
-        var warnings = Check(keys);
+        List<string> warnings = [.. new FolderCheck(Read($"\"a.test\" {{ root = \"{Root}\"\n{keys} }}")).FindWarnings()];
 
         Assert.Equal(isNamed ? 1 : 0, warnings.Count);
         Assert.All(warnings, text => Assert.EndsWith("/a/data/. Close each, as in paths.\"/a/data\".respond = 404", text));
+    }
+
+    [Theory]
+    [InlineData("Require all denied", false)]
+    [InlineData("RewriteRule . /index.php [L]", false)]
+    [InlineData("Require ip 192.0.2.1", true)]
+    [InlineData("Order deny,allow\nDeny from all\nAllow from 192.0.2.1", true)]
+    [InlineData("RewriteRule ^config/ - [R=404,L]", true)]
+    [InlineData("<FilesMatch \"^(?!index)\">\nRequire all denied\n</FilesMatch>", true)]
+    public void Refusal_that_a_php_site_cannot_follow_is_named(string rules, bool isNamed)
+    {
+        Write(rules, "data/.htaccess");
+
+        Assert.Equal(isNamed, Check("").Exists(warning => warning.Contains($"do not apply: {Root}/data/.htaccess:")));
     }
 
     private List<string> Check(string keys) => [.. new FolderCheck(Read(Site(keys))).FindWarnings()];

@@ -1,0 +1,94 @@
+using HaActors.Net.Model;
+using HaActors.Proxy.Matching;
+
+namespace HaActors.Proxy.Rules;
+
+/// <summary>What a match of a test means for access. A negation swaps the last two.</summary>
+internal enum TestRole : byte
+{
+    None,
+    Guard,
+    Exception,
+}
+
+/// <summary>Why the rules see a request again, with another name of its resource as the path.</summary>
+internal enum NameKind : byte
+{
+    /// <summary>The request itself, or a replay that guards nothing.</summary>
+    None,
+
+    /// <summary>The path after a rewrite, or another name of the file. An exception for the requested name holds.</summary>
+    Alias,
+
+    /// <summary>The file of a page that was requested without .html. An exception must match both names.</summary>
+    Page,
+
+    /// <summary>The file that replaces a missing one. An exception for the start of the requested path holds, but none for its end.</summary>
+    Fallback,
+
+    /// <summary>Like <see cref="Fallback"/>, for a script. It serves all routes, so a guard for its own name covers none of them.</summary>
+    Router,
+}
+
+/// <summary>
+/// The condition of a rule or limit that decides about access by the path. A guard applies if it holds for any of the
+/// <see cref="PathReadings"/>, and an exception only if it holds for all. Outside the sites, the readings are only the path as it was sent
+/// and its normalized form.
+/// </summary>
+/// <param name="isException">True for an <c>allow</c> rule.</param>
+internal sealed class GuardCondition(CompiledCondition test, PathReadings readings, bool isException) : CompiledCondition
+{
+    public override IEnumerable<byte[]>? RequiredHosts => test.RequiredHosts;
+
+    public static CompiledCondition Compile(HttpCondition condition, RuleEnvironment environment, bool isException)
+    {
+        var test = Compile(condition, environment);
+        return ReadsPath(condition) ? new GuardCondition(test, environment.Readings, isException) : test;
+    }
+
+    /// <summary>True if a condition tests the path, or something that an earlier rule may have derived from the path.</summary>
+    /// <param name="role">Counts only the tests with this role; None for all.</param>
+    public static bool ReadsPath(HttpCondition? condition, TestRole role = TestRole.None) => condition switch
+    {
+        { Origin.Subject: { } ofEmptyList } => role != TestRole.Exception && IsPath(ofEmptyList),
+        HttpCondition.All all => all.Parts.Any(part => ReadsPath(part, role)),
+        HttpCondition.Any any => any.Parts.Any(part => ReadsPath(part, role)),
+        HttpCondition.Not not => ReadsPath(not.Part, Negate(role)),
+        HttpCondition.Text text => role != TestRole.Exception && IsPath(text.Subject),
+        _ => role != TestRole.Exception && condition is HttpCondition.Rate or HttpCondition.TrackedRate,
+    };
+
+    public static TestRole Negate(TestRole role) => role switch
+    {
+        TestRole.Guard => TestRole.Exception,
+        TestRole.Exception => TestRole.Guard,
+        _ => TestRole.None,
+    };
+
+    public override bool Evaluate(in MessageView message)
+    {
+        if (message.Request is not { NormalizesPath: true })
+            return test.Evaluate(message);
+        // An allow rule for the requested name would skip the guards of the other one.
+        var name = message.State?.NameKind ?? NameKind.None;
+        var view = message with
+        {
+            Role = isException ? TestRole.Exception : TestRole.Guard,
+            NameKind = isException && name == NameKind.Alias ? NameKind.Page : name,
+        };
+        if (test.Evaluate(view) != isException)
+            return !isException;
+        if (!message.IsForSite)
+            return isException;
+        readings.Load(message.Path);
+        for (var i = 0; i < readings.Count; i++)
+        {
+            if (test.Evaluate(view with { Reading = readings[i], ReadingKind = readings.KindOf(i) }) != isException)
+                return !isException;
+        }
+
+        return isException;
+    }
+
+    private static bool IsPath(HttpSubject subject) => subject is HttpSubject.Path or HttpSubject.Url or HttpSubject.Variable;
+}

@@ -1,0 +1,137 @@
+using System.Net;
+using HaActors.Host.Tests.Proxy.Php;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Host.Tests.Proxy.Paths;
+
+/// <summary>
+/// Combines guards, exceptions, rewrites and spellings in front of real servers. Each server has the pages /admin/a, /shop and /public/a,
+/// and reads a path in its own way. The test judges only by the page that a client gets.
+/// </summary>
+[Trait("Tier", "Full")]
+public sealed class GeneratedGuardTests : PhpTest
+{
+    private const string Rewrite = "\"replace-path ^/v1/(.*) /\\\\1\"";
+
+    // Keys, rules, and whether /shop is protected too.
+    private static readonly (string Keys, string Rules, bool CoversShop)[] Guards =
+    [
+        ("paths.\"/admin\".password-file = \"@USERS\"", "", false),
+        ("paths.\"~^/admin/\".password-file = \"@USERS\"", "", false),
+        ("paths.\"/admin\".rules = [\"basic-auth @USERS\"]", "", false),
+        ("", "\"basic-auth @USERS if { path-beg /admin }\"", false),
+        ("", "\"basic-auth @USERS if { path /admin/a /admin/tool.php }\"", false),
+        ("", "\"basic-auth @USERS if { path-reg ^/admin/ } !{ path-end .css }\"", false),
+        ("password-file = \"@USERS\", paths { \"/public\".password-file = \"\", \"*.css\".password-file = \"\" }", "", true),
+        ("", "\"basic-auth @USERS unless { path-beg /public/ } || { path-end .css }\"", true),
+        ("", "\"allow if { path-beg /public/ }\", \"basic-auth @USERS\"", true),
+    ];
+
+    // Keys and rules.
+    private static readonly (string Keys, string Rules)[] Rewrites =
+    [
+        ("", ""), ("", Rewrite), ($"backend.rules = [{Rewrite}]", ""), ("paths.\"/v1\" { @TARGET, strip-prefix = on }", ""),
+    ];
+
+    private static readonly Func<string, string>[] Spellings =
+    [
+        path => path, path => path.ToUpperInvariant(), path => path.Replace("a", "%61"), path => $"/{path}", path => $"{path}/",
+        path => $"//public{path}", path => $"/\\public{path}", path => $"/public/..{path}", path => $"/public/..%2F{path[1..]}",
+        path => $"/public%2F..{path}", path => $"/v1{path}", path => $"/index.php{path}", path => $"/index.php{path[1..]}",
+        path => $"{path}.html", path => $"{path}.html.gz", path => $"{path}/x.css", path => $"{path};x.css",
+        path => path.Insert(1, "x/../"), path => $"/{path[1..].Replace("/", "%2F")}",
+    ];
+
+    private readonly IPEndPoint _express = TestPorts.NextEndpoint(), _gunicorn = TestPorts.NextEndpoint();
+
+    public static TheoryData<int> Seeds => [.. TestSeeds.List("HA_GUARD_SEEDS", 1)];
+
+    [SkippableTheory]
+    [MemberData(nameof(Seeds))]
+    public async Task Protected_pages_need_the_password_and_public_ones_do_not(int seed)
+    {
+        await StartServersAsync();
+        string[] targets =
+        [
+            $"to = \"{_express}\"", $"to = \"{_gunicorn}\"", $"root = \"{Root}\", php = \"{Fpm}\"",
+            $"root = \"{Files.Folder}/static\", clean-urls = on",
+        ];
+        var sites = (from target in targets from guard in Guards from rewrite in Rewrites select (target, guard, rewrite)).ToList();
+        var texts = sites.ConvertAll(site => Describe(site.target, site.guard.Keys, site.guard.Rules, site.rewrite));
+        Configure(string.Concat(texts.Select((text, i) => $"\"s{i}.test\" {{ {text} }}\n")));
+        var random = new Random(seed);
+        List<string> faults = [];
+
+        foreach (var (i, (_, guard, rewrite)) in sites.Index())
+        {
+            foreach (var path in ListAttempts(random, guard.CoversShop))
+            {
+                var body = (await GetAsync($"s{i}.test{path}", "SCRIPT_NAME: /public")).Body;
+                if (body.Contains("[admin]") || (guard.CoversShop && body.Contains("[shop]")))
+                    faults.Add($"{path} reveals {body} in {texts[i]}");
+            }
+
+            // An entry's exemption does not cover a PHP site's index.php.
+            var isRouterClosed = guard.Keys.StartsWith("password-file", StringComparison.Ordinal) && texts[i].Contains("php =");
+            await ExpectPageAsync(i, "/admin/a", "[admin]", Alice);
+            await ExpectPageAsync(i, "/public/a", "[public]", isRouterClosed ? Alice : "");
+            await ExpectPageAsync(i, "/shop", "[shop]", guard.CoversShop ? Alice : "");
+            // A PHP router reads the URL from before the rewrite.
+            if (rewrite != Rewrites[0] && !texts[i].Contains("php ="))
+                await ExpectPageAsync(i, "/v1/shop", "[shop]", guard.CoversShop ? Alice : "");
+        }
+
+        Assert.True(faults.Count == 0, $"{faults.Count} faults:\n{string.Join('\n', faults.Take(30))}");
+
+        async Task ExpectPageAsync(int site, string path, string page, string login)
+        {
+            if (await GetAsync($"s{site}.test{path}", login) is var reply && reply.Body != page)
+                faults.Add($"{path} gets {reply.Status} instead of {page} in {texts[site]}");
+        }
+    }
+
+    private static string Describe(string target, string keys, string rules, (string Keys, string Rules) rewrite) =>
+        $"{target}\n{keys}\n{rewrite.Keys.Replace("@TARGET", target)}\nrules = [{rules}\n{rewrite.Rules}]";
+
+    private static IEnumerable<string> ListAttempts(Random random, bool coversShop)
+    {
+        string[] pages = coversShop ? ["/admin/a", "/admin/tool.php", "/shop"] : ["/admin/a", "/admin/tool.php"];
+        return from page in pages
+               from first in Spellings
+               from path in new[] { first(page), Spellings[random.Next(Spellings.Length)](first(page)) }
+               select path;
+    }
+
+    private async Task StartServersAsync()
+    {
+        Skip.IfNot(
+            Directory.Exists("/usr/share/nodejs/express") && File.Exists("/usr/bin/gunicorn"),
+            "needs the Debian packages node-express and gunicorn");
+        foreach (var (name, page) in new[] { ("admin/a", "[admin]"), ("shop", "[shop]"), ("public/a", "[public]") })
+        {
+            Files.Write($"static/{name}.html", page);
+            Files.Write($"static/{name}.html.gz", page);
+        }
+
+        Write("[admin]", "admin/tool.php");
+        Write("""
+            <?php $path = preg_replace('~^(/index\.php/?)?/?~', '/', rawurldecode(parse_url($_SERVER['REQUEST_URI'], PHP_URL_PATH)));
+            echo ['/admin/a' => '[admin]', '/shop' => '[shop]', '/public/a' => '[public]'][rtrim($path, '/')] ?? '';
+            """, "index.php");
+        var express = Files.Write("app.js", $$"""
+            const app = require('/usr/share/nodejs/express')();
+            const pages = { '/admin/a': '[admin]', '/shop': '[shop]', '/public/a': '[public]' };
+            for (const path in pages) app.get(path, (request, response) => response.send(pages[path]));
+            app.use((request, response) => response.send(pages[new URL(request.url, 'http://a').pathname] ?? ''));
+            app.listen({{_express.Port}}, '{{_express.Address}}');
+            """);
+        Files.Write("shop.py", """
+            def app(env, respond):
+                respond("200 OK", [])
+                return [{"/admin/a": b"[admin]", "/shop": b"[shop]", "/public/a": b"[public]"}.get(env["PATH_INFO"], b"")]
+            """);
+        await StartFpmAsync();
+        await LaunchAsync(_express, "env", "NODE_PATH=/usr/share/nodejs", "node", express);
+        await LaunchAsync(_gunicorn, "gunicorn", "--log-level", "critical", "--chdir", Files.Folder, "-b", $"{_gunicorn}", "shop:app");
+    }
+}
