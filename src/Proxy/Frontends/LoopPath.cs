@@ -62,11 +62,20 @@ internal sealed class LoopPath
         return folder.StartsWith(root) && Settings.Prefix.AsSpan().StartsWith(folder[root.Length..]);
     }
 
-    /// <summary>True if the entry has its own rules, or a rewrite has changed only the part of the path that the entry names.</summary>
+    /// <summary>
+    /// True if the entry has its own rewrite, or another has only replaced its prefix. Removing the whole prefix would open every path.
+    /// </summary>
     /// <param name="received">A normalized path that it matches.</param>
-    public bool IntendsRewrite(ReadOnlySpan<byte> received, ReadOnlySpan<byte> rewritten) =>
-        (Settings.Guards & (GuardKinds.Rules | GuardKinds.BackendRules | GuardKinds.NamedRules)) != 0
-        || rewritten.EndsWith(received[(IsPattern ? Math.Max(received.LastIndexOf((byte)'/'), 0) : Prefix.Length)..]);
+    public bool IntendsRewrite(ReadOnlySpan<byte> received, ReadOnlySpan<byte> rewritten)
+    {
+        var hasBackendRules = (Settings.Guards & (GuardKinds.BackendRules | GuardKinds.NamedRules)) != 0;
+        if (Rules is { } rules && ((rules.Edits.Traits | (hasBackendRules ? rules.Target.Traits : 0)) & RuleTraits.Rewrite) != 0)
+            return true;
+        if (IsPattern)
+            return false;
+        var rest = received[Prefix.Length..];
+        return rewritten.Length > rest.Length && rewritten.EndsWith(rest);
+    }
 
     /// <summary>Whether this path's backend already has the keys of the other path.</summary>
     public bool Includes(LoopPath other) => Settings.Includes.Contains(other.Settings.Backend);

@@ -23,7 +23,7 @@ internal enum NameKind : byte
     /// <summary>The file of a page that was requested without .html. An exception must match both names.</summary>
     Page,
 
-    /// <summary>The file that replaces a missing one. An exception for the start of the requested path holds, but none for its end.</summary>
+    /// <summary>The file that replaces a missing one. An exception for the start of the requested path holds, not for its end.</summary>
     Fallback,
 
     /// <summary>Like <see cref="Fallback"/>, for a script. It serves all routes, so a guard for its own name covers none of them.</summary>

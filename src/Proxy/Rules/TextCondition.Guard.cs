@@ -48,7 +48,8 @@ internal sealed partial class TextCondition
     {
         // An exception that matches this name too must hold for its readings.
         NameKind.Alias => !MatchesTarget(message) && MatchesOriginal(message),
-        NameKind.Fallback or NameKind.Router => _guard!.FollowsPath && (MatchesOriginal(message) || MatchesOriginal(message, isFinal: true)),
+        NameKind.Fallback or NameKind.Router =>
+            _guard!.FollowsPath && (MatchesOriginal(message) || MatchesOriginal(message, isFinal: true)),
         _ => false,
     };
 

@@ -50,7 +50,8 @@ public sealed class CacheReaderTests
         Assert.Contains(message, TestConfig.ReadSingleError(TestConfig.Node + TestConfig.App + text).ToString());
 
     private static Dictionary<string, CacheSettings?> ReadCaches(string text) =>
-        TestConfig.ReadValid(TestConfig.Node + text).Services.Backends.ToDictionary(each => each.Name, each => WithoutCookies(each.Http.Cache));
+        TestConfig.ReadValid(TestConfig.Node + text).Services.Backends
+            .ToDictionary(each => each.Name, each => WithoutCookies(each.Http.Cache));
 
     private static CacheSettings? WithoutCookies(CacheSettings? cache) => cache is null ? null : cache with { IgnoredCookies = [] };
 }

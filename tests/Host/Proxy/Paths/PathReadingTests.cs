@@ -31,7 +31,7 @@ public sealed class PathReadingTests : SiteProxyTest
     [InlineData($"paths {{ \"/admin\".{Password}, \"/admin/open\".password-file = \"\" }}", "/index.php/admin", "/index.php/admin/open")]
     [InlineData($"paths.\"/admin\".{Password}, rules = [{Rewrite}]", "/v1/admin /v1/Admin /v1//x/admin", "/v1/shop")]
     [InlineData($"paths {{ \"/admin\".{Password}, \"/b\" {{ to = @B, strip-prefix = on }} }}", "/admin", "/b/admin")]
-    [InlineData($"to = @B, paths {{ \"/admin\" {{ to = @A, {Password} }}, \"/a\" {{ to = @A, strip-prefix = on }} }}", "/a/Admin", "/a/b")]
+    [InlineData($"paths {{ \"/admin\" {{ to = @B, {Password} }}, \"/b\" {{ to = @B, strip-prefix = on }} }}", "/b/Admin", "/b/shop")]
     [InlineData($"{Password}, paths.\"/v1\" {{ password-file = \"\", rules = [{Rewrite}] }}", "/shop", "/v1/shop")]
     [InlineData($"{Password}, paths.\"/v1/health\".password-file = \"\", rules = [{Rewrite}]", "/health", "/v1/health")]
     [InlineData($"{Password}, paths.\"/a\".password-file = \"\", rules = [\"replace-path /old/(.*) /\\\\1\"]", "/a/old/admin", "/a/b")]

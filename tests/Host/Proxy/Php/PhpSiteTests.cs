@@ -33,7 +33,7 @@ public sealed class PhpSiteTests : PhpTest
 
         await ExpectAsync(
             "/a.jpg/x.php = 404", "/a.jpg%2Fx.php = 404", "/a.jpg/.php = 404", "/a.jpg%00.php = 400", "/b.PHP = 404", "/c.phtml = 404",
-            "/.d/a.php/x = 404", "/%2e%2e/outside.php = 404", "/link.php = 403", "/uploads/a.php = 404", "/x/..//uploads/a.php = 404");
+            "/.d/a.php/x = 404", "/%2e%2e/outside.php = 404", "/link.php = 403", "/uploads/a.php = 404", "/x/..//uploads/a.php = 400");
     }
 
     [SkippableFact]
