@@ -35,6 +35,12 @@ internal static class FileNames
         if (!names.TryAdd(own, request.BackendRules!.StrippedPrefix, file.OwnPath))
             return false;
         AddShorterNames(names, file, isOwn: true);
+        if (kind != NameKind.Router && IsAlsoServedWithoutPrefix(request, file.OwnPath))
+        {
+            names.TryAdd(new ResourceName(NameKind.Alias, IsChecked: isChecked), file.OwnPath);
+            AddShorterNames(names, file, isOwn: false);
+        }
+
         var path = new HeadWriter(request.Memory.HeadBuffer);
         if (isRewritten && TryWriteBeforeRewrite(ref path, request, file.OwnPath))
         {
@@ -87,6 +93,10 @@ internal static class FileNames
         FileMatch.Page => NameKind.Page,
         _ => NameKind.Alias,
     };
+
+    private static bool IsAlsoServedWithoutPrefix(RequestContext request, ReadOnlySpan<byte> own) =>
+        request is { BackendRules.StrippedPrefix: [_, ..], Site: { } site, Paths.Selected: { } selected }
+        && site.FindTarget(own, withPatterns: true).SharesContentWith(selected);
 
     /// <summary>Adds what the last name gives for the original of a compressed file, for a page, and for the folder of an index.</summary>
     private static void AddShorterNames(NameList names, StaticFile file, bool isOwn)

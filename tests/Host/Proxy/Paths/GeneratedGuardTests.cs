@@ -37,7 +37,7 @@ public sealed class GeneratedGuardTests : PhpTest
     [
         path => path, path => path.ToUpperInvariant(), path => path.Replace("a", "%61"), path => $"/{path}", path => $"{path}/",
         path => $"//public{path}", path => $"/\\public{path}", path => $"/public/..{path}", path => $"/public/..%2F{path[1..]}",
-        path => $"/public%2F..{path}", path => $"/v1{path}", path => $"/index.php{path}", path => $"/index.php{path[1..]}",
+        path => $"/public%2F..{path}", path => $"/index.php{path}", path => $"/index.php{path[1..]}",
         path => $"{path}.html", path => $"{path}.html.gz", path => $"{path}/x.css", path => $"{path};x.css",
         path => path.Insert(1, "x/../"), path => $"/{path[1..].Replace("/", "%2F")}",
     ];
@@ -98,7 +98,7 @@ public sealed class GeneratedGuardTests : PhpTest
         string[] pages = coversShop ? ["/admin/a", "/admin/tool.php", "/shop"] : ["/admin/a", "/admin/tool.php"];
         return from page in pages
                from first in Spellings
-               from path in new[] { first(page), Spellings[random.Next(Spellings.Length)](first(page)) }
+               from path in new[] { first(page), $"/v1{first(page)}", Spellings[random.Next(Spellings.Length)](first(page)) }
                select path;
     }
 
