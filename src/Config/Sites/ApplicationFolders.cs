@@ -17,12 +17,12 @@ internal sealed class ApplicationFolders(IEnumerable<BackendSettings> backends, 
     private static readonly ConcurrentDictionary<string, List<HtaccessRule>> LastRules = new();
 
     private readonly Dictionary<string, List<HtaccessRule>> _rules = [];
-    private readonly int _rootCount = backends.Select(each => each.Http.Folder).Where(folder => folder is { RunsPhp: true })
-        .DistinctBy(folder => folder!.Root).Count();
+    private readonly int _rootCount =
+        backends.Where(each => each.Http.Route is { IsWithinPhpSite: true }).DistinctBy(each => each.Http.Folder?.Root).Count();
 
     private TimeSpan TimePerRoot => TimeSpan.FromSeconds(Math.Clamp(TotalTime.TotalSeconds / _rootCount, 2, 10));
 
-    /// <summary>Returns null unless the backend's folder runs PHP, or lies in a folder of the same site that does.</summary>
+    /// <summary>Returns null unless the backend's folder runs PHP, or lies in a folder or path of the same site that does.</summary>
     /// <param name="siteFolders">The folders of the backend's site.</param>
     public PrivateFileSettings? FindPrivateFiles(BackendSettings backend, IEnumerable<StaticFolder> siteFolders)
     {
@@ -30,8 +30,9 @@ internal sealed class ApplicationFolders(IEnumerable<BackendSettings> backends, 
             return null;
         var root = own.Root.TrimEnd('/');
         var application = siteFolders.Prepend(own).FirstOrDefault(each => each.RunsPhp && IsAtOrBelow(root, each.Root.TrimEnd('/')));
-        if (application is null)
+        if (application is null && backend.Http.Route is not { IsWithinPhpSite: true })
             return null;
+        application ??= own;
         var below = root[application.Root.TrimEnd('/').Length..];
         var rules = from rule in GetRules(application, backend.Site!)
                     where IsAtOrBelow(rule.Folder, below) || IsAtOrBelow(below, rule.Folder)

@@ -96,7 +96,7 @@ public sealed record HttpPoolSettings : HttpRuleSettings
     /// <summary>The folder that the backend serves instead of using servers, or null.</summary>
     public StaticFolder? Folder { get; init; }
 
-    /// <summary>Null unless <see cref="Folder"/> belongs to the tree of a site's PHP application.</summary>
+    /// <summary>Null unless <see cref="Folder"/> belongs to a site's PHP application.</summary>
     public PrivateFileSettings? PrivateFiles { get; init; }
 
     /// <summary>Null unless the backend belongs to a site.</summary>

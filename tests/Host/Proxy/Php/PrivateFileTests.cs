@@ -12,13 +12,13 @@ public sealed class PrivateFileTests : PhpTest
     {
         string[] hidden = ["a.bak", "a.txt~", "a.SQL", "a.sql.gz", "db.sqlite3-wal", "a.log.1", "error_log", "a.key", "uploads/a.sql"];
         string[] served = ["a.pdf", "a.tar.gz", "sql.js", "catalog", "a.log.txt", "sample.sql", "downloads.old/a.pdf"];
-        Write("file", [.. hidden, .. served, "../mirror/a.sql"]);
-        var paths = $"paths {{ \"/uploads\" {{ root = \"{Root}/uploads\", listing = on }}, \"/mirror\".root = \"{Files.Folder}/mirror\" }}";
+        Write("file", [.. hidden, .. served, "../content/debug.log"]);
+        var paths = $"paths {{ \"/uploads\" {{ root = \"{Root}/uploads\", listing = on }}, \"/c\".root = \"{Files.Folder}/content\" }}";
 
         await StartAsync($"unhide = [\"sample.*\"], {paths}");
 
         await ExpectAsync([.. hidden.Select(name => $"/{name} = 404"), .. served.Select(name => $"/{name} = file")]);
-        await ExpectAsync("/mirror/a.sql = file", "/remote.php/a.sql = ran /remote.php|/a.sql", "/export.sql = ran /index.php|");
+        await ExpectAsync("/c/debug.log = 404", "/remote.php/a.sql = ran /remote.php|/a.sql", "/export.sql = ran /index.php|");
         Assert.DoesNotContain("a.sql", (await GetAsync("a.test/uploads/")).Body);
     }
 
