@@ -262,6 +262,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         };
         services = IdentityHeaders.CopyToBackends(new SiteBinder(services, withSites, interfaces, reading).Bind(sites));
         services = MailboxReader.Add(new ServiceBinder(services, interfaces).Bind(tcpServices), ha);
+        DatabaseRoles.Validate(tcpServices, services, root, reading);
         services = SubmissionChecks.Mark(services);
         services = services with { Alerts = AlertReader.Read(ha.GetSection("alerts"), services) };
         var log = LogReader.Read(ha.GetSection("log"));

@@ -20,6 +20,11 @@ internal sealed record PrimaryCandidate(ServerSettings Server, HealthMessages.Se
     /// <summary>True for a shared writer that cannot commit for any node, rather than being unreachable from this one.</summary>
     public bool HasFailed { get; init; }
 
+    /// <summary>True for a shared writer that lacks the last writer's data. This node does not choose it.</summary>
+    public bool IsBehind { get; init; }
+
+    public bool IsFull => Check?.Last.Refusal?.Kind == RefusalKind.Full;
+
     public ManagerOpinion Manager => Check?.Last.Manager ?? ManagerOpinion.None;
 
     public bool IsReplica => Check?.Last.Code == ProbeCode.L7ROLE && !IsDenied;
@@ -42,7 +47,9 @@ internal sealed record PrimaryCandidate(ServerSettings Server, HealthMessages.Se
 
     /// <summary>Whether this server streams from a primary. An unnamed source counts only if no third server can be it.</summary>
     public bool ReplicatesFrom(PrimaryCandidate primary, IEnumerable<PrimaryCandidate> servers) =>
-        IsReplica && primary.IsPrimary
-        && Check?.Last.ReplicationSource is { } source && source == primary.Check?.Last.ReplicationSource
-        && (source.Length > 0 || primary.IsAloneAmong(servers));
+        MayReplicateFrom(primary) && (Check!.Last.ReplicationSource!.Length > 0 || primary.IsAloneAmong(servers));
+
+    /// <summary>Whether this server streams from a source that may be a primary, which has replicas itself.</summary>
+    public bool MayReplicateFrom(PrimaryCandidate primary) =>
+        IsReplica && primary.IsPrimary && Check?.Last.ReplicationSource is { } source && source == primary.Check?.Last.ReplicationSource;
 }

@@ -8,8 +8,8 @@ namespace HaActors.Actors.Health;
 
 /// <summary>
 /// Chooses one of the servers that report being a backend's primary. With a failover manager, <see cref="ManagedPrimary"/> decides.
-/// Otherwise it is one whose promotion this node observes, or else the one that most nodes use. A replaced primary is then stale, because
-/// it will discard its writes when it is demoted. For writers that share their data, see <see cref="TakeTurns"/>. Immutable.
+/// Otherwise it is one whose promotion this node observes, or else the one that most nodes use. Any other primary is then stale, because
+/// it lacks the chosen one's writes. For writers that share their data, see <see cref="TakeTurns"/>. Immutable.
 /// </summary>
 internal sealed partial record PrimaryChoice
 {
@@ -58,9 +58,13 @@ internal sealed partial record PrimaryChoice
     [JsonInclude]
     private ImmutableHashSet<string> Promotable { get; init; } = [];
 
-    // The replaced primaries, each with the lowest seniority that it has had since.
+    // The replaced and the rejected primaries, each with the lowest seniority that it has had since.
     [JsonInclude]
     private ImmutableDictionary<string, long> Stale { get; init; } = [];
+
+    // The last seniority of the latest choice.
+    [JsonInclude]
+    private long? Seniority { get; init; }
 
     [JsonInclude]
     private bool AwaitsFirstChecks { get; init; }
@@ -70,20 +74,32 @@ internal sealed partial record PrimaryChoice
         : PeerFailovers.Aggregate(this, (choice, stale) => choice.HasMissed(stale, servers) ? choice.With(stale) : choice)
             .Evaluate(servers, now);
 
-    /// <summary>Adds a failover that this process has not seen.</summary>
-    public PrimaryChoice With(StalePrimary stale) => this with
+    /// <summary>Adds an entry of <see cref="ListStale"/> from a peer or a file.</summary>
+    public PrimaryChoice With(StalePrimary stale)
     {
-        Own = new PrimaryVote(stale.Successor, stale.SinceUnixMs, stale.IsObserved),
-        Stale = Stale.Remove(stale.Successor).SetItem(stale.Server, Unverified),
-    };
+        var isFailover = stale is { IsObserved: true, BarredAtUnixMs: null, IsContender: false };
+        var next = Latest == stale.Successor && !isFailover
+            ? this
+            : this with { Own = new PrimaryVote(stale.Successor, stale.SinceUnixMs, stale.IsObserved), FailedAt = null };
+        if (stale.BarredAtUnixMs is { } barredAt)
+            return next with { IsPair = true, Barred = Barred.Remove(stale.Successor).SetItem(stale.Server, barredAt) };
+        return stale.IsContender
+            ? next with { Contender = stale.Server, Stale = Stale.Remove(stale.Server) }
+            : next with { Stale = Stale.Remove(stale.Successor).SetItem(stale.Server, Unverified) };
+    }
 
     /// <summary>Whether another server has taken a server's place, even if that one has failed since.</summary>
-    public bool HasReplaced(string server) => (Server ?? server) != server || Stale.ContainsKey(server);
+    public bool HasReplaced(string server) =>
+        (Server ?? server) != server || Stale.ContainsKey(server) || Barred.ContainsKey(server) || Contender is not null;
 
     public IEnumerable<StalePrimary> ListStale(string backend) => Own is null
         ? []
-        : Stale.Keys.Where(server => server != Own.Server)
-            .Select(server => new StalePrimary(backend, server, Own.Server, Own.SinceUnixMs, Own.IsSuccessor));
+        : Stale.Keys.Concat(Barred.Keys).Append(Contender ?? Own.Server).Where(server => server != Own.Server)
+            .Select(server => new StalePrimary(backend, server, Own.Server, Own.SinceUnixMs, Own.IsSuccessor)
+            {
+                BarredAtUnixMs = Barred.TryGetValue(server, out var barredAt) ? barredAt : null,
+                IsContender = server == Contender,
+            });
 
     /// <summary>Returns a server's check result as it counts for the backend.</summary>
     public HealthMessages.ServerChecked Apply(HealthMessages.ServerChecked result)
@@ -97,8 +113,8 @@ internal sealed partial record PrimaryChoice
             return result with { State = HealthState.Standby, Last = last.Ok ? last with { Code = ProbeCode.L7ROLE } : last };
         if (last.IsRoleAssumed)
             last = last with { Detail = $"last primary; {last.Detail}" };
-        if (Server is null && Stale.ContainsKey(result.Server))
-            return result with { State = HealthState.Standby, Last = last with { Code = ProbeCode.L7ROLE, Detail = "stale primary" } };
+        if (FindReasonToWait(result) is { } reason)
+            return result with { State = HealthState.Standby, Last = last with { Code = ProbeCode.L7ROLE, Detail = reason } };
         if (Server is null && claim.IsShared && !last.Ok && !AwaitsFirstChecks)
             return result with { State = HealthState.Down, Last = last };
         if (Server is null)
@@ -117,6 +133,16 @@ internal sealed partial record PrimaryChoice
         if (last.Ok || claim.IsShared)
             last = last with { Standing = Own.IsSuccessor ? PrimaryStanding.Successor : PrimaryStanding.Chosen };
         return result with { Last = last with { WriterTerm = Own.Term }, Since = DateTimeOffset.FromUnixTimeMilliseconds(Own.SinceUnixMs) };
+    }
+
+    private string? FindReasonToWait(HealthMessages.ServerChecked result)
+    {
+        if (Contender is not null)
+            return "one of two primaries; an operator must choose";
+        if (Server is null && Stale.ContainsKey(result.Server))
+            return "stale primary";
+        var isBehind = Barred.ContainsKey(result.Server) || (IsPair && Server is null && !AwaitsFirstChecks);
+        return isBehind && result.Last.Ok && result.Server != Server ? "behind the last writer" : null;
     }
 
     private PrimaryChoice FollowManager(IReadOnlyList<PrimaryCandidate> servers, DateTimeOffset now)
@@ -140,6 +166,14 @@ internal sealed partial record PrimaryChoice
 
     private bool HasMissed(StalePrimary stale, IReadOnlyList<PrimaryCandidate> servers)
     {
+        if (stale.BarredAtUnixMs is not null)
+            return false;
+        // Without a failover, the entry is no reason to leave another primary.
+        var isAgreed = (Latest ?? stale.Successor) == stale.Successor;
+        if (stale.IsContender)
+            return isAgreed && Contender is null;
+        if (!stale.IsObserved && !isAgreed)
+            return false;
         // While a peer uses the server, the votes decide.
         if (Stale.ContainsKey(stale.Server) || Promotable.Contains(stale.Server) || PeerVotes.Any(vote => vote.Server == stale.Server))
             return false;
@@ -156,15 +190,24 @@ internal sealed partial record PrimaryChoice
         {
             Claims = servers.Where(each => ClaimOf(each) is not null).ToImmutableDictionary(each => each.Name, each => ClaimOf(each)!),
             Promotable = [.. servers.Where(IsPromotable).Select(each => each.Name)],
-            Stale = servers.Where(each => StaysStale(each, servers, now))
+            Stale = servers.Where(each => StaysStale(each, servers, now) || IsRestartedReplica(each, servers))
                 .ToImmutableDictionary(each => each.Name, each => LowestSeniorityOf(each, seesSuccessor)),
             Own = Own is null ? null : Own with { Term = null },
             Rivals = [],
             IsManaged = false,
             AwaitsFirstChecks = false,
         };
+        next = next.Arbitrate(servers, now);
+        if (next.Contender is not null)
+            return next;
         return next.Claims.IsEmpty ? next with { Server = null } : next.Choose([.. servers.Where(each => !each.IsExcluded)], now);
     }
+
+    // Such a server may only have lost its settings, and its data. A later timeline proves a promotion.
+    private bool IsRestartedReplica(PrimaryCandidate server, IReadOnlyList<PrimaryCandidate> servers) =>
+        server is { IsPrimary: true, Check.Last.Primary: { HasRestarted: true } claim } && !(claim.Seniority > Seniority)
+        && server.Name != Latest && !PeerVotes.Any(vote => vote.Server == server.Name)
+        && servers.Any(each => each.Name == Latest && each is { IsExcluded: false, IsReplica: false });
 
     private PrimaryChoice Choose(List<PrimaryCandidate> servers, DateTimeOffset now)
     {
@@ -178,8 +221,11 @@ internal sealed partial record PrimaryChoice
         if (appointed is null && elected is null && (needsPeers || eligible.Exists(IsAwaited)))
             return this with { Server = null, AwaitsFirstChecks = true };
 
+        // A replica of MySQL is writable unless it has read_only.
+        var hasOrigin = eligible.Exists(each => each.Check?.Last.Pair is { HasReplicated: false });
         var chosen = appointed?.Name ?? elected ?? eligible.Where(each => Claims.ContainsKey(each.Name))
-            .MinBy(each => (-Claims[each.Name].Seniority, each.Server.Backup, Claims[each.Name].StartedAt))?.Name;
+            .OrderBy(each => hasOrigin && each.Check!.Last.Pair?.IsApplying == true)
+            .ThenBy(each => (-Claims[each.Name].Seniority, each.Server.Backup, Claims[each.Name].StartedAt)).FirstOrDefault()?.Name;
         // A node may follow its peers to a writer that it cannot reach.
         var isShared = chosen is not null && Claims.GetValueOrDefault(chosen)?.IsShared != false;
         var rivals = servers.FindAll(each => each.IsPrimary && each.Name != chosen && !(isShared && each.IsSharedWriter));
@@ -187,8 +233,10 @@ internal sealed partial record PrimaryChoice
         if (chosen is null || !Claims.TryGetValue(chosen, out var claim))
             return next;
 
-        // Equal writers without a promotion, such as a MySQL pair that replicates both ways, may take turns.
-        var replaced = rivals.Where(each => appointed is not null || (!IsPromoted(each) && ClaimOf(each)?.Seniority < claim.Seniority))
+        // Beside a primary that is going down, a rival may be its successor.
+        var isServing = !claim.IsShared && servers.Find(each => each.Name == chosen) is { IsPrimary: true } or { IsFull: true };
+        var replaced = rivals
+            .Where(each => appointed is not null || isServing || (!IsPromoted(each) && ClaimOf(each)?.Seniority < claim.Seniority))
             .Select(each => each.Name);
         var isSuccessor = (Latest ?? chosen) != chosen;
         // A predecessor that is a replica already has its successor's data, and may be promoted again before the next update.
@@ -200,12 +248,14 @@ internal sealed partial record PrimaryChoice
         {
             Own = keepsVote ? Own : new PrimaryVote(chosen, now.ToUnixTimeMilliseconds(), isSuccessor && elected is null),
             Promotable = Promotable.Remove(chosen),
+            Seniority = claim.Seniority,
+            FailedAt = chosen == Latest ? FailedAt : null,
             Stale = Stale.AddRange(replaced.Except(Stale.Keys)
                 .Select(name => KeyValuePair.Create(name, Claims.GetValueOrDefault(name)?.Seniority ?? long.MaxValue))),
         };
     }
 
-    // A replica that restarts as a primary may be empty. It replaces only a primary that fails, and that no peer uses.
+    // A replica that restarts as a primary may be empty. It replaces no primary that is in use.
     private PrimaryCandidate? FindPromoted(List<PrimaryCandidate> eligible)
     {
         var hasPrimary = eligible.Exists(each =>

@@ -14,14 +14,18 @@ internal sealed class RefusedLogins
 
     /// <param name="results">The results of the servers that may get new clients.</param>
     /// <param name="wasUsable">Whether a server was in service before the reload or upgrade that has created this object.</param>
-    public void Update(IReadOnlyCollection<HealthMessages.ServerChecked> results, Func<string, bool> wasUsable)
+    /// <param name="primary">The primary in use. It stays while it is full, even if a second primary admits the check.</param>
+    public void Update(IReadOnlyCollection<HealthMessages.ServerChecked> results, Func<string, bool> wasUsable, string? primary = null)
     {
         _usable ??= [.. results.Select(result => result.Server).Where(wasUsable)];
         var isRefusedEverywhere = !results.Any(Passes);
-        _excused = [.. results.Where(result => IsRising(result) || (isRefusedEverywhere && MayServe(result))).Select(each => each.Server)];
+        _excused = [.. results.Where(result => IsRising(result) || (IsNeeded(result) && MayServe(result))).Select(each => each.Server)];
         // After a reload that has added a role, the first results are still those of a check without one.
         var judged = results.Where(result => result.Last.Refusal?.HidesRole != false);
         _usable = [.. judged.Where(result => Apply(result).State.IsUsable()).Select(result => result.Server)];
+
+        bool IsNeeded(HealthMessages.ServerChecked result) =>
+            isRefusedEverywhere || (result.Server == primary && result.Last.Refusal?.Kind == RefusalKind.Full);
     }
 
     /// <summary>Returns a server's check result as it counts for the backend.</summary>

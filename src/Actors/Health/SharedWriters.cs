@@ -6,9 +6,9 @@ using HaActors.Net.Model.Checks;
 namespace HaActors.Actors.Health;
 
 /// <summary>
-/// Enters the writers of Galera and of multi-primary Group Replication into the <see cref="PrimaryChoice"/>. Their probes make no claim
-/// to be the only primary, so all of them get clients unless the backend asks for a single writer. That writer stays in service while it
-/// can commit, even if it fails its check.
+/// Enters the writers of Galera, of multi-primary Group Replication and of a <see cref="ReplicationPair"/> into the
+/// <see cref="PrimaryChoice"/>. They make no claim to be the only primary, so all of them get clients unless the backend needs a single
+/// writer. That writer stays in service while it can commit, even if it fails its check.
 /// </summary>
 internal sealed class SharedWriters(TimeProvider time)
 {
@@ -42,7 +42,7 @@ internal sealed class SharedWriters(TimeProvider time)
         PrimaryChoice choice)
     {
         var results = servers.Where(server => checks.ContainsKey(server.Name)).ToDictionary(each => each.Name, each => checks[each.Name]);
-        _wantsSingleWriter = servers.Count > 0 && WantsSingleWriter(backend, servers);
+        _wantsSingleWriter = choice.IsPair || (servers.Count > 0 && WantsSingleWriter(backend, servers));
         TakeTurns = _wantsSingleWriter && !choice.HasExclusiveClaim && results.Values.All(result => result.Last.Primary is null)
             && (choice.HasSharedWriters || results.Values.Any(result => result.Last.Ok || result.Last.IsLastResort));
         _states.Clear();
@@ -108,7 +108,8 @@ internal sealed class SharedWriters(TimeProvider time)
 
         var entered = candidates.ConvertAll(AddClaim);
         var hasChoice = entered.Exists(each =>
-            each is { IsSharedWriter: true, IsExcluded: false, Check.State: HealthState.Up } && takesNewClients(each.Server));
+            each is { IsSharedWriter: true, IsExcluded: false, IsBehind: false, Check.State: HealthState.Up }
+            && takesNewClients(each.Server));
         return entered.ConvertAll(each =>
             hasChoice && each.IsSharedWriter && !takesNewClients(each.Server) ? each with { IsExcluded = true } : each);
     }

@@ -93,14 +93,17 @@ public sealed class OperatorIntent : INodeMessage
         group entry by entry.Kind == IntentKey.FrontendState ? $"/{entry.Subject}" : entry.Subject into fields
         let slash = fields.Key.IndexOf('/')
         where slash >= 0
-        let state = fields.FirstOrDefault(entry => entry.Kind != IntentKey.ServerWeight)?.Value
+        let state = fields.FirstOrDefault(entry => entry.Kind != IntentKey.ServerWeight)
         let weight = fields.FirstOrDefault(entry => entry.Kind == IntentKey.ServerWeight)?.Value
         let latest = fields.MaxBy(entry => entry.Stamp)!
         select new TrafficOverride(
             fields.Key[..slash],
             fields.Key[(slash + 1)..],
-            string.IsNullOrEmpty(state) ? TrafficOverride.NoState : state,
+            string.IsNullOrEmpty(state?.Value) ? TrafficOverride.NoState : state.Value,
             int.TryParse(weight, CultureInfo.InvariantCulture, out var number) ? number : TrafficOverride.AsConfigured,
             latest.Stamp,
-            latest.Node);
+            latest.Node)
+        {
+            StateStamp = state?.Stamp ?? 0,
+        };
 }

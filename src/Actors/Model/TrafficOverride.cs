@@ -22,6 +22,10 @@ public sealed record TrafficOverride(string Backend, string Name, string State, 
     [JsonIgnore]
     public bool IsNodeDrain { get; init; }
 
+    /// <summary>The stamp of the last command for the state, which a new weight leaves unchanged.</summary>
+    [JsonIgnore]
+    public long StateStamp { get; init; }
+
     /// <summary>Whether an entry received from a peer is usable.</summary>
     [JsonIgnore]
     public bool IsValid =>

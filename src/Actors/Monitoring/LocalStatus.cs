@@ -54,7 +54,7 @@ public sealed record LocalStatus(
         var problems = Problems.Current;
         var catalog = Catalog.Update(
             settings, [.. problems.Where(problem => problem.Kind == ProblemKind.Listen).Select(problem => problem.Subject)]);
-        var stale = Health.StalePrimaries.Where(each => each.IsObserved).Take(MaxStalePrimaries).ToImmutableArray();
+        var stale = Health.StalePrimaries.Take(MaxStalePrimaries).ToImmutableArray();
         return report with
         {
             StalePrimaries = stale.IsEmpty ? null : stale,

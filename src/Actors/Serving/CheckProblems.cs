@@ -35,7 +35,7 @@ internal sealed class CheckProblems(TimeProvider time)
                 var key = (backend.Backend, server.Address);
                 var before = known.GetValueOrDefault(key, Trouble.None);
                 var isQuiet = before == Trouble.None && server.Last is { Certificate: null or { IsExpiring: false }, Refusal: null };
-                if (isQuiet && !server.Last.LacksGroupGrant)
+                if (isQuiet && server.Last is { LacksGroupGrant: false, LacksStatusGrant: false })
                     continue;
                 if (Continue(before, map, backend.Backend, server, now, (long)settings.Alerts.Delay.TotalSeconds) is { } trouble)
                     _troubles[key] = trouble;
@@ -71,7 +71,8 @@ internal sealed class CheckProblems(TimeProvider time)
         {
             Address = server.Address,
             Certificate = isShown ? certificate : null,
-            LacksGrant = last.LacksGroupGrant || (before.LacksGrant && !isAdmitted),
+            LacksGrant = last.LacksGroupGrant || last.LacksStatusGrant || (before.LacksGrant && !isAdmitted),
+            IsInGroup = isAdmitted ? last.LacksGroupGrant : before.IsInGroup,
         };
 
         // A full server that is down has a finding with that reason.
@@ -101,9 +102,11 @@ internal sealed class CheckProblems(TimeProvider time)
         $"{title} has too many clients on {ListAddresses(servers)}, so new ones are refused. Close leaked connections, or raise the "
         + "server's limit.";
 
-    private static string DescribeGrant(string title, List<Trouble> servers) =>
-        $"the check of {title} cannot read the state of the MySQL group on {ListAddresses(servers)}. Run GRANT SELECT ON "
-        + "performance_schema.* for its account.";
+    private static string DescribeGrant(string title, List<Trouble> servers) => servers.Exists(server => server.IsInGroup)
+        ? $"the check of {title} cannot read the state of the MySQL group on {ListAddresses(servers)}. Run GRANT SELECT ON "
+            + "performance_schema.* for its account."
+        : $"the check of {title} lacks the privilege to read the replication status on {ListAddresses(servers)}. Run GRANT REPLICA "
+            + "MONITOR ON *.* (MySQL: REPLICATION CLIENT) for its account.";
 
     private string DescribeCertificates(string title, List<Trouble> servers)
     {
@@ -122,5 +125,8 @@ internal sealed class CheckProblems(TimeProvider time)
     private sealed record Trouble(string Address, SeenCertificate? Certificate, long? FullSince, long FullAt, bool IsFull, bool LacksGrant)
     {
         public static readonly Trouble None = new("", null, null, 0, false, false);
+
+        /// <summary>True if the missing grant is that for a MySQL group.</summary>
+        public bool IsInGroup { get; init; }
     }
 }

@@ -40,6 +40,10 @@ internal sealed class ServerAdminStates
     /// <summary>The state that the server would have if its node were not drained.</summary>
     public AdminState OwnStateOf(ServerSettings server) => StateOf(server, countsNodeDrain: false);
 
+    /// <summary>When an operator last set the server to ready, in Unix milliseconds; 0 if another state applies or none was set.</summary>
+    public long ReadyAtOf(string server) =>
+        Overrides.Entries.GetValueOrDefault((_backend, server)) is { State: "ready" } entry ? entry.StateStamp : 0;
+
     /// <summary>Returns the reason why an agent has marked the server down, or null if none has.</summary>
     public string? AgentDownReason(ServerSettings server)
     {

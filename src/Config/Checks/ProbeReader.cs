@@ -143,7 +143,9 @@ internal static partial class ProbeReader
         var database = section.GetMatchingText("database", PrintablePattern(), "must not contain control characters");
         foreach (var (key, types) in KeyTypes)
         {
-            if (!areDefaults && section.FindOwn(key) is { } own && !types.Contains(type))
+            // Every check applies role = any.
+            if (!areDefaults && section.FindOwn(key) is { } own && !types.Contains(type)
+                && !(key == "role" && section.GetText(key) == "any"))
             {
                 section.Reading.Fail(own,
                     $"must not be given for type {KeywordOf(type)}; it applies only to {string.Join(", ", types.Select(KeywordOf))}");

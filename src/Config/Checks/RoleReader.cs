@@ -31,6 +31,8 @@ internal static class RoleReader
             FallsBackToPrimary = check.Find("role") is ConfigScalar { Text: PreferReplica },
             KeepsBlockedWriter = check.GetChoice("on-blocked-writer", KeepsBlockedWriter),
         };
+        if (ReferenceConf.IsDefault(check.Find("max-lag")))
+            role = role.Required == DatabaseRole.Replica ? role with { IsLagAdvisory = true } : role with { MaxLag = TimeSpan.Zero };
         if (!isDatabase || role is { Required: DatabaseRole.Any, MaxLag.Ticks: 0, Manager: null })
             return null;
 

@@ -306,12 +306,17 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         if (usesProtocol && protocol.Inner is not null && !VerificationKeys.Any(IsWritten))
             SetCheckDefault(check, "verify", "none");
         if (!IsWritten("inter"))
-            SetIntervals(check, protocol, hasRole: (check.Find("role") ?? own?.Find("role")) is not null);
+            SetIntervals(check, protocol, QueriesRole());
         if (protocol.IsMail && UsesNodes)
             SetCheckDefault(check, "probed-by", "local");
         return Merge(check.Build(), own);
 
         bool IsWritten(string key) => (own?.Find(key) ?? ha.Find(["check-defaults", key])) is not null;
+
+        // With short intervals, the quick restart of a server would move its clients to a backup.
+        bool QueriesRole() => (check.Find("role") ?? own?.Find("role")) is { } role
+            && (role is not ConfigScalar { Text: "any" } || IsWritten("max-lag")
+                || (check.Find("patroni-port") ?? own?.Find("patroni-port")) is not null);
     }
 
     // With direct routing, a server may listen only on the VIP. Another address of the check need not have the port either.

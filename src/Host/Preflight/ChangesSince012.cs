@@ -1,6 +1,7 @@
 using System.Net;
 using HaActors.Config;
 using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
 using HaActors.Net.Steering;
 
 namespace HaActors.Host.Preflight;
@@ -52,6 +53,17 @@ internal sealed class ChangesSince012(ConfigResult read) : ReleaseChanges("0.12"
 
     private Change[] ListDatabaseChanges() =>
     [
+        new(
+            Backends(backend => backend.Check?.Probe.Role is { IsLagAdvisory: true }),
+            "a replica that is 30 s behind now gets no new reads while a fresher server can serve them; to keep it, write max-lag = 0s"),
+        new(
+            Backends(backend => backend.Check?.Probe.Role is { Required: DatabaseRole.Primary, Manager: null }
+                && (backend.Servers.Length > 1 || backend.Discovery is not null)),
+            "a second primary that nobody promoted now takes over only after you have set the first to maint"),
+        new(
+            Backends(backend => backend.Balancing.Failover is not null && backend.Servers.Any(server => server.Backup)
+                && backend.Check?.Probe is not (MailProbeSettings or DnsProbeSettings or { Role: not null }) && !IsHttp(backend)),
+            "in mode tcp, a backup now gets clients only after the checks have failed; a shorter check.inter makes that sooner"),
     ];
 
     private Change[] ListVipChanges() =>

@@ -191,6 +191,12 @@ public readonly record struct ProbeResult(ProbeCode Code, string Detail, TimeSpa
     /// <summary>Set if a check with a role has queried a Galera server.</summary>
     public GaleraState? Galera { get; init; }
 
+    /// <summary>Set if a check for the primary has found MySQL or MariaDB writable, outside Galera and Group Replication.</summary>
+    public PairState? Pair { get; init; }
+
+    /// <summary>True if a replica has passed, but is further behind than the default of <c>max-lag</c>.</summary>
+    public bool IsLagging { get; init; }
+
     /// <summary>For a result that comes from a peer, the code of the peer's probe.</summary>
     public ProbeCode PeerCode { get; init; }
 
@@ -235,6 +241,9 @@ public readonly record struct ProbeResult(ProbeCode Code, string Detail, TimeSpa
 
     /// <summary>True if the check's account may not read the state of a MySQL server's group.</summary>
     public bool LacksGroupGrant { get; init; }
+
+    /// <summary>True if the check needs a MySQL server's replication status, and its account may not read that.</summary>
+    public bool LacksStatusGrant { get; init; }
 
     /// <summary>True if this node's own link explains the failure.</summary>
     public bool IsOwnLinkDown { get; init; }

@@ -51,6 +51,14 @@ internal sealed class ProbeProgress
 
     public GaleraState? Galera { get; set; }
 
+    public PairState? Pair { get; set; }
+
+    /// <inheritdoc cref="ProbeResult.IsLagging"/>
+    public bool IsLagging { get; set; }
+
+    /// <inheritdoc cref="ProbeResult.LacksStatusGrant"/>
+    public bool LacksStatusGrant { get; set; }
+
     /// <inheritdoc cref="ProbeResult.IsRateLimited"/>
     public bool IsRateLimited { get; set; }
 

@@ -46,6 +46,9 @@ public sealed record ServerPool : BackendPolicy
     /// <summary>True if checks select servers by database role. A server that has left the pool may then work in another role.</summary>
     public bool SelectsByRole { get; init; }
 
+    /// <summary>True if TCP sessions may go to a backup before the checks have failed, as those of mail and DNS.</summary>
+    public bool HasIndependentSessions { get; init; }
+
     /// <summary>True while new TCP sessions wait, each for at most <see cref="Checks.RoleSettings.WriterGap"/>.</summary>
     public bool IsPaused { get; init; }
 
@@ -96,6 +99,7 @@ public sealed record ServerPool : BackendPolicy
         base.Equals(other) && Servers.SequenceEqual(other.Servers) && BoundOnly.SequenceEqual(other.BoundOnly)
         && Unresponsive.SequenceEqual(other.Unresponsive) && Revision == other.Revision && Members.SequenceEqual(other.Members)
         && Undecided.SequenceEqual(other.Undecided) && Drained.SequenceEqual(other.Drained) && IsPaused == other.IsPaused
+        && HasIndependentSessions == other.HasIndependentSessions
         && Restarting.SequenceEqual(other.Restarting) && AwaitsRestart == other.AwaitsRestart && SelectsByRole == other.SelectsByRole;
 
     public override int GetHashCode() => HashCode.Combine(Name, Servers.Length);

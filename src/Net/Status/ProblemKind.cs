@@ -46,6 +46,8 @@ public enum ProblemKind
     SplitPrimary,
     BlockedWriter,
     OutsideGroup,
+    DisjointCluster,
+    ServerBehind,
     ReadFallback,
     MailPlacement,
 

@@ -85,6 +85,8 @@ public static class ProblemKinds
         new(ProblemKind.SplitPrimary, "health show", SubjectKind.Backend),
         new(ProblemKind.BlockedWriter, "health show", SubjectKind.Backend),
         new(ProblemKind.OutsideGroup, "health show", SubjectKind.Backend),
+        new(ProblemKind.DisjointCluster, "health show", SubjectKind.Backend),
+        new(ProblemKind.ServerBehind, "health show", SubjectKind.Backend),
         new(ProblemKind.ReadFallback, "lb show", SubjectKind.Backend),
         new(ProblemKind.MailPlacement, "node show") { Timing = AlertTiming.Slow },
         new(ProblemKind.HeldServer, "lb show", SubjectKind.Server) { Timing = AlertTiming.Strict },

@@ -107,7 +107,7 @@ internal sealed partial class Exchange
         && !UsesDataPort
         && (!Server!.InPool
             || Backend!.HasTrustedServer(Server, Tried)
-            || (Server.Record.Fault == ServerFault.Unreachable && Backend.FindSpare(Tried) is not null));
+            || (Server.Record.Fault == ServerFault.Unreachable && Backend.FindSpare(Tried, MayUseBackupEarly) is not null));
 
     private void CountRetry(LoopServer failed, bool isElsewhere)
     {

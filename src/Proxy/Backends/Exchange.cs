@@ -51,6 +51,9 @@ internal sealed partial class Exchange(IExchangeClient session, IExchangeOwner o
 
     public ConnectionReuse? Reuse => reuse;
 
+    /// <summary>False for a TCP session, which would stay on a backup after a quick restart of the active server.</summary>
+    public bool MayUseBackupEarly => reuse is not null || Backend!.Settings is ServerPool { HasIndependentSessions: true };
+
     public ExchangeState State { get; private set; }
 
     /// <summary>The reason why no server could be acquired, or null if there has been no failure.</summary>

@@ -108,12 +108,13 @@ internal sealed class FailoverSelector(LoopBackend backend)
             return server;
         }
 
-        if (request.RetriesConnections && backend.FindSpare(tried) is { } spare)
+        if (request.RetriesConnections && backend.FindSpare(tried, exchange.MayUseBackupEarly) is { } spare)
             return Acquire(exchange, [], spare);
         var canHold = request.CanHold;
         foreach (var server in canHold ? backend.Restarting : [])
         {
-            if (!tried.Contains(server) && server.TryAcquireSlot())
+            var isEarly = server.Settings!.Backup && !exchange.MayUseBackupEarly && backend.ServerCount > 0;
+            if (!isEarly && !tried.Contains(server) && server.TryAcquireSlot())
                 return server;
         }
 

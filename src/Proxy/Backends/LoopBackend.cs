@@ -230,14 +230,14 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
     }
 
     /// <summary>Returns the server that stands in while no regular one accepts connections, or null.</summary>
-    public LoopServer? FindSpare(ReadOnlySpan<LoopServer> tried)
+    public LoopServer? FindSpare(ReadOnlySpan<LoopServer> tried, bool allowsBackup)
     {
         LoopServer? best = null;
         foreach (var server in _spares)
         {
-            if (tried.Contains(server))
+            if (tried.Contains(server) || (server.Settings!.Backup && !allowsBackup))
                 continue;
-            var sharesLoad = !server.Settings!.Backup || (Settings.Balancing.AllBackups && best is { Settings.Backup: true });
+            var sharesLoad = !server.Settings.Backup || (Settings.Balancing.AllBackups && best is { Settings.Backup: true });
             if (best is null || (sharesLoad && server.OpenSessions < best.OpenSessions))
                 best = server;
         }

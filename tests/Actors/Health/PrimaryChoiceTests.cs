@@ -14,7 +14,9 @@ public sealed class PrimaryChoiceTests
     [Theory]
     [InlineData("b", "primary replica", "down primary", "primary primary")]
     [InlineData("b", "down primary", "primary failing")]
-    [InlineData("a", "down primary", "primary primary", "primary down", "primary primary")]
+    [InlineData("", "down primary", "primary primary", "primary down")]
+    [InlineData("b", "down primary", "primary primary", "primary down", "primary primary")]
+    [InlineData("a", "down primary", "primary primary", "replica primary", "primary down")]
     [InlineData("a", "down primary", "primary replica")]
     [InlineData("a", "down primary", "primary maint", "primary primary")]
     [InlineData("b", "primary replica", "primary primary", "failing primary", "primary primary")]
@@ -32,7 +34,10 @@ public sealed class PrimaryChoiceTests
     [InlineData("a", "primary replica", "primary restarted", "primary restarted")]
     [InlineData("a", "primary replica", "primary down", "primary primary")]
     [InlineData("a", "primary replica", "primary maint", "primary primary")]
-    [InlineData("b", "primary replica", "primary restarted", "failing restarted", "primary restarted")]
+    [InlineData("a", "primary replica", "primary restarted", "failing restarted", "primary restarted")]
+    [InlineData("", "primary replica", "down restarted")]
+    [InlineData("b", "primary replica", "down restarted", "maint restarted")]
+    [InlineData("b", "primary replica", "replica restarted")]
     [InlineData("", "primary replica", "primary primary", "primary down")]
     [InlineData("", "primary replica", "down primary", "down down", "primary down")]
     [InlineData("", "primary replica", "full full", "full rising", "full primary", "full down", "primary down")]
@@ -52,6 +57,45 @@ public sealed class PrimaryChoiceTests
     [InlineData("", "primary replica down", "down primary down", "streaming following down")]
     public void Observed_promotion_is_followed_and_the_replaced_primary_stays_unused(string usable, params string[] steps) =>
         Assert.Equal(usable, steps.Select(Step).ToList()[^1]);
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("", "streaming primary down")]
+    [InlineData("a", "streaming replica following")]
+    [InlineData("a", "streaming maint following")]
+    [InlineData("a", "streaming down following", "streaming primary following")]
+    [InlineData("b", "replica primary following")]
+    [InlineData("b", "maint primary following")]
+    [InlineData("b", "failing primary following")]
+    [InlineData("b", "primary streaming following")]
+    public void Promotion_beside_a_primary_that_feeds_a_replica_stops_the_writes(string usable, params string[] steps)
+    {
+        Step("streaming following following");
+
+        Assert.Equal(usable, steps.Prepend("streaming primary following").Select(Step).ToList()[^1]);
+    }
+
+    [Theory]
+    [InlineData("streaming following following", "down following following", "streaming following following")]
+    [InlineData("streaming following following", "failing following following", "failing primary following")]
+    public void Promotion_after_a_failure_needs_no_operator(params string[] steps) =>
+        Assert.Equal("b", steps.Append("streaming primary following").Select(Step).ToList()[^1]);
+
+    [Theory]
+    [InlineData("streaming primary following", "streaming primary following")]
+    [InlineData("streaming restarted following", "down primary following")]
+    public void Restarted_node_knows_a_contested_or_rejected_primary(string step, string afterRestart)
+    {
+        Step("streaming following following");
+        Step(step);
+        var stale = Assert.Single(_choice.ListStale("db"));
+
+        foreach (var start in new[] { PrimaryChoice.None.With(stale), PrimaryChoice.None with { PeerFailovers = [stale] } })
+        {
+            _choice = start;
+            Assert.Equal("", Step(afterRestart));
+        }
+    }
 
     [Theory]
     [InlineData("a", "confirmed replica", "confirmed denied")]

@@ -72,10 +72,48 @@ public sealed class ServiceEntryTests
         new RoleSettings(DatabaseRole.Primary, default) { IsSingleWriter = true },
         Read("protocol = mysql, to = [a, b], role = single-writer").Backend.Check!.Probe.Role);
 
+    [Theory]
+    [InlineData("protocol = postgresql, to = [a, b]", "primary")]
+    [InlineData("protocol = redis, to-nodes = 1", "primary")]
+    [InlineData("protocol = mysql, to = a, backup = b", "single-writer")]
+    [InlineData("protocol = postgresql, to = [a, b], check.max-lag = 5s", "primary")]
+    public void Database_with_several_servers_needs_a_role(string keys, string advice)
+    {
+        var error = Assert.Single(TestConfig.Text($"ha.services.x {{ {keys} }}").Errors);
+
+        Assert.Contains($"Write ha.services.x.role = {advice}", $"{error}");
+    }
+
+    [Theory]
+    [InlineData("role = any", "")]
+    [InlineData("role = any, check.type = tcp", "")]
+    [InlineData("health = \"/primary\"", "")]
+    [InlineData("", "ha.check-defaults.role = any")]
+    [InlineData("", "ha.backends.x.check.role = any")]
+    public void Role_any_keeps_the_plain_check_and_its_interval(string keys, string more)
+    {
+        var check = Read($"protocol = postgresql, to = [a, b], {keys}", more).Backend.Check!;
+
+        Assert.Equal((null, 2), (check.Probe.Role, check.Inter.Seconds));
+    }
+
+    [Theory]
+    [InlineData("role = replica", 30, true)]
+    [InlineData("role = prefer-replica", 30, true)]
+    [InlineData("role = replica, check.max-lag = 30s", 30, false)]
+    [InlineData("role = replica, check.max-lag = 0s", 0, false)]
+    [InlineData("role = primary", 0, false)]
+    public void Read_roles_have_a_default_lag_that_fails_no_check(string keys, int seconds, bool isAdvisory)
+    {
+        var role = Read($"protocol = redis, to = [a, b], {keys}").Backend.Check!.Probe.Role!;
+
+        Assert.Equal((seconds, isAdvisory), (role.MaxLag.Seconds, role.IsLagAdvisory));
+    }
+
     [Fact]
     public void Servers_have_weights_backups_and_the_port_of_the_protocol() => Assert.Equal(
         ["a:6379 5 False", "[2001:db8::1]:6379 100 False", "[2001:db8::2]:7 100 False", "b:6379 100 True"],
-        Read("""protocol = redis, listen = 1, to = ["a weight=5", "2001:db8::1", "[2001:db8::2]:7"], backup = b""")
+        Read("""protocol = redis, role = any, listen = 1, to = ["a weight=5", "2001:db8::1", "[2001:db8::2]:7"], backup = b""")
             .Backend.Servers.Select(server => $"{server.Address} {server.Weight} {server.Backup}"));
 
     [Theory]

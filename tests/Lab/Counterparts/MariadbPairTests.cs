@@ -34,18 +34,17 @@ public sealed class MariadbPairTests : IDisposable
         AwaitWrites(First);
 
         CrashAndReturnWithBacklog(Second, other: First);
-        ReturnSecond();
+        CatchUp(Second);
         CrashAndReturnWithBacklog(First, other: Second);
         RestartNodes();
         AwaitWrites(Second);
-        AssertHeld(First);
+        AwaitBarred(First);
         SwitchBack();
 
         LoseLink(_cluster.Nodes.Single(node => node != Owner));
         LoseLink(Owner);
         RestartNodes();
         AwaitWrites(First);
-        AwaitAdmin("ready ready");
 
         PartitionOwnerWithFirst();
         SwitchBack();
@@ -108,13 +107,8 @@ public sealed class MariadbPairTests : IDisposable
             Await($"^{expected}$", () => Column(node, table, column), () => Write());
     }
 
-    private void AwaitAdmin(string states) => AwaitOnAllNodes("lb", "admin", states);
-
-    private void AssertHeld(int server)
-    {
-        AwaitAdmin(server == First ? "maint ready" : "ready maint");
-        Assert.Contains($"haactors lb set-server pair 10.77.0.2{server}:3306 --state ready", Owner.Pbm("status", "show").Output);
-    }
+    private void AwaitBarred(int server) => Await(
+        $"haactors lb set-server pair 10.77.0.2{server}:3306 --state ready", () => Owner.Pbm("status", "show").Output, () => Write());
 
     private void SetState(int server, string state) =>
         Assert.Equal(0, Owner.Pbm("lb", "set-server", "pair", $"10.77.0.2{server}:3306", "--state", state).Status);
@@ -126,34 +120,26 @@ public sealed class MariadbPairTests : IDisposable
         _servers[server].Kill();
         _servers[server].WaitForExit();
         AwaitWrites(other);
-        AssertHeld(server);
         StartServer(server, "--skip-slave-start");
-        AwaitOnAllNodes("lb", "state", "up up");
+        AwaitBarred(server);
         AwaitWrites(other);
-        AssertHeld(server);
         Assert.InRange(CountRows(server), 1, _committed - 20);
     }
 
-    private void ReturnSecond()
+    private void CatchUp(int server)
     {
-        Assert.Empty(Sql(Second, "START REPLICA"));
+        Sql(server, "STOP REPLICA; START REPLICA");
         AwaitReplication();
-        SetState(Second, "ready");
-        AwaitWrites(First);
-        AwaitAdmin("ready ready");
+        AwaitOnAllNodes("lb", "check", ".*spare writer.*");
     }
 
     private void SwitchBack()
     {
-        Sql(First, "STOP REPLICA; START REPLICA");
-        SetState(Second, "maint");
-        Assert.StartsWith("ERROR", Write());
-        var position = Sql(Second, "SHOW MASTER STATUS").Split('\t');
-        Assert.Matches(@"^\d+$", Sql(First, $"SELECT MASTER_POS_WAIT('{position[0]}', {position[1]})"));
-        SetState(First, "ready");
+        CatchUp(First);
+        SetState(Second, "drain");
+        AwaitWrites(First);
         SetState(Second, "ready");
         AwaitWrites(First);
-        AwaitAdmin("ready ready");
     }
 
     private void LoseLink(LabNode node)
@@ -165,7 +151,6 @@ public sealed class MariadbPairTests : IDisposable
         LabNetwork.SetCable(node.Name, plugged: true);
         AwaitRecovery();
         AwaitWrites(First);
-        AwaitAdmin("ready ready");
     }
 
     private void RestartNodes()
@@ -191,13 +176,12 @@ public sealed class MariadbPairTests : IDisposable
         LabNetwork.SetPartitioned([owner.Name, "db1"], apart: false);
         AwaitRecovery();
         AwaitWrites(Second);
-        AssertHeld(First);
     }
 
     private void AwaitRecovery()
     {
         AwaitOnAllNodes("node", "status", "up up");
-        AwaitOnAllNodes("lb", "state", "up up");
+        AwaitOnAllNodes("lb", "state", "(up standby|standby up)");
     }
 
     private void StartPair()
@@ -209,7 +193,7 @@ public sealed class MariadbPairTests : IDisposable
             StartServer(server);
             Assert.Empty(Sql(server, """
                 SET sql_log_bin = 0; CREATE USER app, copier, monitor IDENTIFIED BY 'change-me';
-                GRANT REPLICATION REPLICA ON *.* TO copier; GRANT ALL ON shop.* TO app;
+                GRANT REPLICATION REPLICA ON *.* TO copier; GRANT REPLICA MONITOR ON *.* TO monitor; GRANT ALL ON shop.* TO app;
                 CREATE DATABASE shop; CREATE TABLE shop.orders (id int AUTO_INCREMENT PRIMARY KEY)
                 """));
         }

@@ -245,7 +245,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         var candidates = ReserveServers.AdmitServersOfDrainedNodes([.. _backend.Servers.Select(CreateCandidate)], _admin.OwnStateOf);
         candidates = _roles.OrderReads(_backend, candidates, _checks);
         HoldFailedServers(candidates);
-        var eligible = candidates.ConvertAll(server => _failed.KeepOut(UncheckedServers.ApplyInitState(server)));
+        var eligible = candidates.ConvertAll(server => _roles.KeepOut(_failed.KeepOut(UncheckedServers.ApplyInitState(server))));
         var awaitsFirstCheck =
             _pool is null && Timers.IsTimerActive(nameof(BackupWait)) && UncheckedServers.IsActiveServerPending(eligible);
         if (_backups.Update(_backend, eligible, LastResultOf) || awaitsFirstCheck)

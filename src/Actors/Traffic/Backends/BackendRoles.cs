@@ -27,7 +27,9 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
     private readonly RefusedLogins _logins = new();
     private readonly SharedWriters _shared = new(services.Time);
     private readonly GroupOutsiders _outsiders = new();
-    private readonly ReadOrder _reads = new();
+    private readonly GaleraOutsiders _galera = new(services.Time);
+    private readonly ReplicationPair _pair = new(services.Time);
+    private readonly ReadOrder _reads = new(services.Time);
     private readonly RefusedLogins _replicaLogins = new();
     private HashSet<string> _preferred = [];        // the servers of role = prefer-replica
     private Dictionary<string, PrimaryCandidate> _writers = [];
@@ -45,10 +47,10 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
         }
     } = services.HealthStates.Primaries.GetValueOrDefault(name, PrimaryChoice.None);
 
-    /// <inheritdoc cref="SharedWriters.RemainingWait"/>
-    public TimeSpan? RemainingWait => _shared.RemainingWait;
+    /// <summary>When to judge the servers again without a new result; null if there is no need.</summary>
+    public TimeSpan? RemainingWait => new[] { _shared.RemainingWait, _galera.RemainingWait }.Min();
 
-    /// <summary>The rest of the <see cref="RoleSettings.WriterGap"/>; null if new sessions need not wait.</summary>
+    /// <summary>The rest of the gap between two writers; null if new sessions need not wait.</summary>
     public TimeSpan? RemainingGap { get; private set; }
 
     public static DatabaseRole? RoleOf(BackendSettings backend, ServerSettings server) => backend.RoleOf(server)?.Required;
@@ -86,23 +88,27 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
         _preferred = [.. backend.Servers.Where(server => backend.RoleOf(server)?.FallsBackToPrimary == true).Select(each => each.Name)];
         var checks = _preferred.Count == 0 ? results : results.ToDictionary(each => each.Key, each => ViewAsPrimary(each.Value));
         _outsiders.Update(backend, checks);
-        if (_outsiders.Barred.Count > 0)
-            checks = checks.ToDictionary(each => each.Key, each => _outsiders.Apply(each.Value));
+        var electable = backend.Servers.Where(server => MayBePrimary(backend, server)).ToList();
+        _galera.Update(backend, electable, checks, Primary.Latest ?? Primary.PeerVotes.FirstOrDefault()?.Server, IsExcluded);
+        var before = _pair.Update(backend, electable, checks, Primary, admin.ReadyAtOf) with { AwaitsPeers = !_hasPeerWaitEnded };
+        if (_outsiders.Barred.Count + electable.Count > 0)
+            checks = checks.ToDictionary(each => each.Key, each => Screen(each.Value));
         var inService = backend.Servers.Where(server => admin.OwnStateOf(server) == AdminState.Ready && !IsExcluded(server));
         _logins.Update(
-            [.. inService.Select(server => checks.GetValueOrDefault(server.Name)).OfType<HealthMessages.ServerChecked>()], WasUsable);
-        _shared.Update(backend, [.. backend.Servers.Where(server => MayBePrimary(backend, server))], checks, Primary);
+            [.. inService.Select(server => checks.GetValueOrDefault(server.Name)).OfType<HealthMessages.ServerChecked>()],
+            WasUsable,
+            before.HasSharedWriters ? null : before.Latest);
+        _shared.Update(backend, electable, checks, before);
         var writers = backend.Servers.Where(server => MayBePrimary(backend, server) || RoleOf(backend, server) == DatabaseRole.Writable)
             .Select(Describe).ToList();
         _writers = writers.Where(each => !_preferred.Contains(each.Name)).ToDictionary(each => each.Name);
         // A peer that replaces a blocked writer may end the dump, and with it the lock. A grace period would then give two writers.
         _stalled = [.. writers.Where(each => _shared.WasStalled(each.Name) && TakesNewClients(each.Server)).Select(each => each.Name)];
         var candidates = _shared.Enter(writers.FindAll(each => MayBePrimary(backend, each.Server)), TakesNewClients);
-        var before = Primary with { AwaitsPeers = !_hasPeerWaitEnded };
         var now = services.Time.GetUtcNow();
-        Primary = _shared.TakeTurns ? before.TakeTurns(candidates, now) : before.Next(candidates, now);
+        Primary = _pair.HandOver(_shared.TakeTurns ? before.TakeTurns(candidates, now) : before.Next(candidates, now), admin.ReadyAtOf);
         _warnings.Update(backend, checks.Values, Primary);
-        _warnings.UpdateOutsider(backend, _outsiders.Unused);
+        _warnings.UpdateOutsiders(backend, _outsiders.Unused, _galera.Barred);
         if (_preferred.Count > 0)
         {
             // The primary counts as a server that admits the check, so a replica that refuses it is no last resort.
@@ -141,6 +147,7 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
             {
                 Interval = backend.CheckOf(server)?.Inter ?? TimeSpan.Zero,
                 IsManaged = backend.RoleOf(server)?.Manager is not null,
+                IsBehind = _pair.IsBehind(server.Name),
             };
     }
 
@@ -156,8 +163,13 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
     {
         var ordered = _reads.Apply(backend, servers, results, CountsAsPrimary);
         _warnings.UpdateFallback(backend, _reads.Fallback);
+        _warnings.UpdateLag(backend, ordered, _reads.Lagging, _preferred.Count == 0 ? _pair : null);
         return ordered;
     }
+
+    /// <summary>Keeps a new writer out of the pool while it catches up. Its clients wait as they do for a restart.</summary>
+    public ServerCandidate KeepOut(ServerCandidate server) =>
+        server.Settings.Name == _pair.CatchingUp ? server with { State = HealthState.GoingUp } : server;
 
     /// <summary>A late response is too old to choose a primary, so only the latest one may continue.</summary>
     public bool MayUseWhileSlow(BackendSettings backend, ServerSettings server)
@@ -175,9 +187,9 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
         return writer.IsReplica || writer.Manager == ManagerOpinion.Replaced || Primary.HasReplaced(writer.Name);
     }
 
-    /// <summary>Whether a replaced writer is in service, and its commits still reach its successor.</summary>
+    /// <summary>Whether a replaced writer is in service, and its commits are still coordinated with those of its successor.</summary>
     public bool MayFinishTransactions(string server) =>
-        _shared.TakeTurns && _writers.GetValueOrDefault(server) is { IsExcluded: false, Check: { } result }
+        _shared.TakeTurns && !Primary.IsPair && _writers.GetValueOrDefault(server) is { IsExcluded: false, Check: { } result }
         && !_stalled.Contains(server) && (result.State.IsUsable() || _shared.CanCommit(result));
 
     public void Dispose() => _warnings.Dispose();
@@ -189,7 +201,7 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
         var now = services.Time.GetElapsedTime(_startedAt);
         if (former is not null && former != Primary.Latest && _shared.WasLocked(former))
             _gapEndsAt = now + RoleSettings.WriterGap;
-        RemainingGap = now < _gapEndsAt ? _gapEndsAt - now : null;
+        RemainingGap = now < _gapEndsAt ? _gapEndsAt - now : _pair.RemainingGap;
     }
 
     private HealthMessages.ServerChecked ViewAsPrimary(HealthMessages.ServerChecked result) =>
@@ -204,7 +216,15 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
     private HealthMessages.ServerChecked Select(HealthMessages.ServerChecked result) =>
         CountsAsPrimary(result) ? Judge(ViewAsPrimary(result)) : result with { Last = result.Last with { AsPrimary = null } };
 
-    private HealthMessages.ServerChecked Judge(HealthMessages.ServerChecked result) => Primary.Apply(Excuse(_outsiders.Apply(result)));
+    // The positions of a pair change with every write, and would make each result look new.
+    private HealthMessages.ServerChecked Judge(HealthMessages.ServerChecked result)
+    {
+        var judged = Primary.Apply(Excuse(Screen(result)));
+        return judged.Last.Pair is null ? judged : judged with { Last = judged.Last with { Pair = null } };
+    }
+
+    private HealthMessages.ServerChecked Screen(HealthMessages.ServerChecked result) =>
+        _pair.Apply(_galera.Apply(_outsiders.Apply(result)));
 
     private HealthMessages.ServerChecked Excuse(HealthMessages.ServerChecked result) => _shared.Apply(_logins.Apply(result));
 }

@@ -3,6 +3,7 @@ using HaActors.Actors.Health;
 using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
 using HaActors.Net.Status;
 
 namespace HaActors.Actors.Traffic.Backends;
@@ -14,7 +15,8 @@ internal sealed class CheckWarnings(string name, NodeProblems problems, ILogging
 
     public void Update(BackendSettings backend, IReadOnlyCollection<HealthMessages.ServerChecked> results, PrimaryChoice primary)
     {
-        Report(ProblemKind.SecondPrimary, DescribeRivals(backend, primary));
+        var stopsWrites = primary.Contender is not null && backend.Check?.Probe.Role?.FallsBackToPrimary != true;
+        Report(ProblemKind.SecondPrimary, DescribeRivals(backend, primary), stopsWrites ? ProblemSeverity.Bad : ProblemSeverity.Warning);
         Report(ProblemKind.SplitPrimary, DescribeSplit(backend, primary));
         var unmanaged = Find(last => last.Manager is ManagerOpinion.Unavailable or ManagerOpinion.Doubted);
         Report(ProblemKind.FailoverManager, unmanaged is not null
@@ -35,11 +37,55 @@ internal sealed class CheckWarnings(string name, NodeProblems problems, ILogging
     }
 
     /// <param name="server">See <see cref="GroupOutsiders.Unused"/>.</param>
-    public void UpdateOutsider(BackendSettings backend, string? server) => Report(ProblemKind.OutsideGroup, server is null
-        ? null
-        : $"Backend {name} does not use {TitleOf(backend, server)}, which is writable outside its MySQL group. Start the group. To use "
-            + "this server alone, bootstrap the group on it, or restart it without group_replication_group_name. If another "
-            + "server replicates from it, the check needs REPLICATION CLIENT to see that.");
+    /// <param name="disjoint">See <see cref="GaleraOutsiders.Barred"/>.</param>
+    public void UpdateOutsiders(BackendSettings backend, string? server, IReadOnlyList<string> disjoint)
+    {
+        Report(ProblemKind.OutsideGroup, server is null
+            ? null
+            : $"Backend {name} does not use {TitleOf(backend, server)}, which is writable outside its MySQL group. Start the group. To "
+                + "use this server alone, bootstrap the group on it, or restart it without group_replication_group_name. If another "
+                + "server replicates from it, the check needs REPLICATION CLIENT to see that.");
+        Report(ProblemKind.DisjointCluster, disjoint.Count == 0
+            ? null
+            : $"Backend {name} does not use {string.Join(", ", disjoint.Select(each => TitleOf(backend, each)))}, which is writable "
+                + "outside the writer's Galera cluster. Restart it as a member. To use it instead, set the other servers to maint.");
+    }
+
+    /// <param name="lagging">See <see cref="ReadOrder.Lagging"/>.</param>
+    /// <param name="pair">Null for a backend of reads.</param>
+    public void UpdateLag(
+        BackendSettings backend, List<ServerCandidate> servers, IReadOnlyCollection<string> lagging, ReplicationPair? pair)
+    {
+        if (pair?.CatchingUp is { } writer)
+        {
+            var text = $"Backend {name} takes no clients until its new writer {TitleOf(backend, writer)} has applied the writes of the "
+                + $"former one. To use it without them, run: {FormatCommand(backend, writer, "ready")}";
+            Report(ProblemKind.ServerBehind, text, ProblemSeverity.Bad);
+            return;
+        }
+
+        var inService = servers.Where(server => server.Admin != AdminState.Maint);
+        Report(ProblemKind.ServerBehind, inService.Select(Describe).FirstOrDefault(text => text is not null));
+
+        string? Describe(ServerCandidate server)
+        {
+            var title = server.Settings.Title;
+            if (lagging.Contains(server.Settings.Name))
+            {
+                return $"The replica {title} of backend {name} is more than {RoleSettings.DefaultMaxLag.TotalSeconds:0} s behind, and "
+                    + $"{(server.IsHeldBack ? "gets no new clients" : "serves old data")}. Repair its replication, or set check.max-lag.";
+            }
+
+            return pair?.Faults.Find(fault => fault.Server == server.Settings.Name) switch
+            {
+                null or { Server: null } => null,
+                { IsBarred: false } => $"The spare writer {title} of backend {name} does not replicate. Start its SQL thread.",
+                { } fault => $"Backend {name} cannot fail over to {title}, "
+                    + (fault.IsStopped ? "whose SQL thread has stopped. " : "which lacks the writer's data. ")
+                    + $"Let it catch up, or return it with: {FormatCommand(backend, fault.Server, "ready")}",
+            };
+        }
+    }
 
     /// <param name="primary">See <see cref="ReadOrder.Fallback"/>.</param>
     public void UpdateFallback(BackendSettings backend, string? primary) => Report(ProblemKind.ReadFallback, primary is null
@@ -70,16 +116,22 @@ internal sealed class CheckWarnings(string name, NodeProblems problems, ILogging
     private static string TitleOf(BackendSettings backend, string server) =>
         backend.Servers.FirstOrDefault(each => each.Name == server)?.Title ?? server;
 
+    private string FormatCommand(BackendSettings backend, string server, string state) =>
+        $"haactors lb set-server {name} {TitleOf(backend, server)} --state {state}";
+
     private string? DescribeRivals(BackendSettings backend, PrimaryChoice primary)
     {
         var rivals = string.Join(", ", primary.Rivals.Select(rival => TitleOf(backend, rival)));
         return primary switch
         {
             { Rivals.IsEmpty: true } => null,
+            { Contender: { } promoted, Latest: { } former } => $"Backend {name} uses neither primary: {rivals} was promoted beside a "
+                + $"healthy one. Demote one, or keep the old with: {FormatCommand(backend, promoted, "maint")} or the new with: "
+                + FormatCommand(backend, former, "maint"),
             { Server: { } chosen } => $"Backend {name} has a second primary: {rivals}. This node writes only to "
                 + $"{TitleOf(backend, chosen)}. Demote the wrong one, or set it to maint.",
             { Latest: { } successor } => $"Backend {name} has only a stale primary: {rivals}. Restore its successor, or give up the "
-                + $"successor's writes with: haactors lb set-server {name} {TitleOf(backend, successor)} --state maint",
+                + $"successor's writes with: {FormatCommand(backend, successor, "maint")}",
             _ => $"Backend {name} has no confirmed primary, and sends no clients to {rivals}. If the failover manager is down, exclude "
                 + $"the other servers with: haactors lb set-server {name} SERVER --state maint",
         };

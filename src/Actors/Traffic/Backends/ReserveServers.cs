@@ -59,6 +59,7 @@ public static class ReserveServers
         return pool with
         {
             AwaitsRestart = restarting.Count > 0,
+            HasIndependentSessions = backend.Check?.Probe is MailProbeSettings or DnsProbeSettings,
             BoundOnly = [.. pool.BoundOnly.Select(server => server with { IsSpare = spares.Contains(server.Name) })],
             Restarting =
             [

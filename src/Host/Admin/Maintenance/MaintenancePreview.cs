@@ -71,7 +71,7 @@ internal sealed class MaintenancePreview(NodeConsole console)
                     where byDrain[false].Any(server => server is { IsSpareWriter: true, Condition: ServerCondition.Standby })
                     from writer in byDrain[true].Where(server => server.IsPrimary)
                     select $"{writer.Address} is the writer of {backend.Title}. New sessions go to another server, and its open sessions "
-                        + $"are closed after {RoleSettings.WriterGrace.TotalSeconds:0} s.";
+                        + $"are closed after {RoleSettings.WriterGrace.TotalSeconds:0} s at the latest.";
         return string.Join('\n', lines);
     }
 

@@ -20,8 +20,11 @@ internal sealed record GroupMembership(string Name, string State, bool HasMajori
 /// </summary>
 internal sealed class MysqlGroup(MysqlSession session, string name, string? serverUuid)
 {
-    // ER_TABLEACCESS_DENIED_ERROR, ER_COLUMNACCESS_DENIED_ERROR and ER_SPECIFIC_ACCESS_DENIED_ERROR.
-    private const string TableDenied = "1142", ColumnDenied = "1143", PrivilegeDenied = "1227";
+    /// <summary>ER_SPECIFIC_ACCESS_DENIED_ERROR.</summary>
+    public const string PrivilegeDenied = "1227";
+
+    // ER_TABLEACCESS_DENIED_ERROR and ER_COLUMNACCESS_DENIED_ERROR.
+    private const string TableDenied = "1142", ColumnDenied = "1143";
 
     private const string MembersQuery = "SELECT MEMBER_ID, MEMBER_STATE, MEMBER_ROLE FROM performance_schema.replication_group_members";
 
@@ -83,6 +86,7 @@ internal sealed class MysqlGroup(MysqlSession session, string name, string? serv
             Group = group,
             Source = state.Source ?? (primaries is [var primary] ? ReadField(primary, 0) : null),
             Position = group.Position,
+            HidesLag = false,
             LagSeconds = measuresLag ? await QueryLagAsync(cancel).ConfigureAwait(false) : null,
         };
     }

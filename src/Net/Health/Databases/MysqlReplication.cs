@@ -9,9 +9,9 @@ namespace HaActors.Net.Health.Databases;
 internal sealed class MysqlReplication(MysqlSession session, string version)
 {
     private const string Variables = "'read_only', 'server_id', 'server_uuid', 'group_replication_group_name', "
-        + $"'group_replication_single_primary_mode', {GaleraStatus.Variables}";
+        + $"'group_replication_single_primary_mode', {GaleraStatus.Variables}, {MysqlGtids.Variables}";
 
-    private const string Status = "'Uptime', 'Binlog_snapshot_file', 'Binlog_snapshot_position', 'Slaves_connected'";
+    private const string Status = "'Uptime', 'Binlog_snapshot_file', 'Binlog_snapshot_position', 'Slaves_connected', 'Slaves_running'";
 
     private static readonly string StatusOfGalera = $"{GaleraStatus.Status}, {GaleraCounters.Names}";
 
@@ -38,7 +38,7 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
         if (variables("group_replication_group_name") is not { Length: > 0 } name)
             return state;
         var group = new MysqlGroup(session, name, variables("server_uuid"));
-        return await group.AddToAsync(state, role.MeasuresLag, cancel).ConfigureAwait(false);
+        return await group.AddToAsync(state with { Pair = null }, role.MeasuresLag, cancel).ConfigureAwait(false);
 
         Task<ReplicationState> QueryOrdinaryStateAsync()
         {
@@ -67,18 +67,43 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
         var status = await session.ShowGlobalAsync("STATUS", Status, cancel).ConfigureAwait(false);
         // Only MariaDB and Percona Server have the position in their status.
         var position = ToPosition(variables("server_id"), status("Binlog_snapshot_file"), status("Binlog_snapshot_position"));
-        if (role.MeasuresLag && !IsMariadb)
-            position ??= await QueryPositionAsync(variables("server_id"), cancel).ConfigureAwait(false);
+        var isApplying = ReplicationState.ParseNumber(status("Slaves_running")) > 0;
+        var pair = role.QueriesSource ? await QueryPairAsync(variables, isApplying, role, cancel).ConfigureAwait(false) : null;
+        if ((role.MeasuresLag || role.WatchesPair) && !IsMariadb)
+            position ??= await QueryPositionAsync(role, variables("server_id"), cancel).ConfigureAwait(false);
         if (role.MeasuresLag && IsMariadb)
             role.RecordPath(variables("server_id"), sources: null);
         var anonymousSource = ReplicationState.ParseNumber(status("Slaves_connected")) > 0 ? "" : null;
         return new(variables("group_replication_single_primary_mode") == "OFF" ? ReportedRole.SharedWriter : ReportedRole.Primary)
         {
             Position = position,
+            Pair = pair is not null && role.WatchesPair ? pair with { Written = Format([MysqlGtids.FindOwn(variables), position]) } : pair,
             Source = IsMariadb ? anonymousSource : variables("server_uuid"),
             UptimeSeconds = ReplicationState.ParseNumber(status("Uptime")) ?? 0,
         };
     }
+
+    /// <param name="isApplying">Whether an SQL thread runs, which only MariaDB reveals without a privilege.</param>
+    private async Task<PairState> QueryPairAsync(Func<string, string?> variables, bool isApplying, RoleCheck role, CancellationToken cancel)
+    {
+        var all = IsMariadb && !isApplying ? [] : await TryQueryChannelsAsync(role, cancel).ConfigureAwait(false);
+        var running = all?.FindAll(channel => channel.IsApplying);
+        isApplying |= running?.Count > 0;
+        var hasReplicated = all is not [] || variables("gtid_slave_pos")?.Length > 0;
+        role.WatchesPair |= hasReplicated && (IsMariadb || all is not null);
+        var pair = new PairState(variables("server_id") ?? "")
+        {
+            IsApplying = IsMariadb || all is not null ? isApplying : null,
+            Sources = running is null ? null : string.Join(' ', running.Select(channel => channel.SourceId)),
+            HasReplicated = hasReplicated,
+            HasBacklog = running?.Exists(channel => channel.HasBacklog) == true,
+        };
+        var applied = MysqlGtids.ListAll(variables).Cast<LogPosition?>().Concat(running?.Select(channel => channel.Position) ?? []);
+        return role.WatchesPair ? pair with { Applied = Format(applied) } : pair;
+    }
+
+    private static string Format(IEnumerable<LogPosition?> positions) =>
+        string.Join(' ', positions.OfType<LogPosition>().Select(position => $"{position.Log}={position.Offset}"));
 
     /// <summary>Finds out whether a replica streams from a primary. Only MariaDB reveals that without a privilege.</summary>
     private async Task<ReplicationState> QuerySourceAsync(RoleCheck role, CancellationToken cancel)
@@ -86,21 +111,10 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
         var replica = new ReplicationState(ReportedRole.Replica);
         if (!role.QueriesSource)
             return replica;
-        try
-        {
-            if (IsMariadb)
-                return replica with { Source = await IsMariadbStreamingAsync(role, cancel).ConfigureAwait(false) ? "" : null };
-            if (role.IsSourceDenied)
-                return replica;
-
-            var channels = await QueryChannelsAsync(cancel).ConfigureAwait(false);
-            return replica with { Source = channels is [{ LagSeconds: not null } only] ? only.Find("Source_UUID") : null };
-        }
-        catch (ProbeFailure failure) when (failure.Code == ProbeCode.L7STS)
-        {
-            role.IsSourceDenied = true;
-            return replica;
-        }
+        if (IsMariadb)
+            return replica with { Source = await IsMariadbStreamingAsync(role, cancel).ConfigureAwait(false) ? "" : null };
+        var channels = await TryQueryChannelsAsync(role, cancel).ConfigureAwait(false);
+        return replica with { Source = channels is [{ LagSeconds: not null } only] ? only.Find("Source_UUID") : null };
     }
 
     // Slave_running describes the default connection. Slaves_running counts the SQL threads of all, even of those without a link.
@@ -109,32 +123,23 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
         var status = await session.ShowGlobalAsync("STATUS", "'Slave_running', 'Slaves_running'", cancel).ConfigureAwait(false);
         if (status("Slave_running") == "ON")
             return true;
-        return !role.IsSourceDenied
-            && ReplicationState.ParseNumber(status("Slaves_running")) > 0
-            && ToReplica(SelectConnections(await QueryChannelsAsync(cancel).ConfigureAwait(false), [])).LagSeconds is not null;
+        return ReplicationState.ParseNumber(status("Slaves_running")) > 0
+            && await TryQueryChannelsAsync(role, cancel).ConfigureAwait(false) is { } channels
+            && ToReplica(SelectConnections(channels, [])).LagSeconds is not null;
     }
 
     /// <summary>Returns the UUIDs of the servers that MySQL replicates from, even if it is writable or its channels are stopped.</summary>
     private async Task<string?> QueryUpstreamsAsync(RoleCheck role, CancellationToken cancel)
     {
-        if (IsMariadb || !role.NeedsWrites || role.IsSourceDenied)
-            return null;
-        try
-        {
-            var channels = await QueryChannelsAsync(cancel).ConfigureAwait(false);
-            return string.Join(' ', channels.Select(channel => channel.Find("Source_UUID")));
-        }
-        catch (ProbeFailure failure) when (failure.Code == ProbeCode.L7STS)
-        {
-            role.IsSourceDenied = true;
-            return null;
-        }
+        var channels = IsMariadb || !role.NeedsWrites ? null : await TryQueryChannelsAsync(role, cancel).ConfigureAwait(false);
+        return channels is null ? null : string.Join(' ', channels.Select(channel => channel.Find("Source_UUID")));
     }
 
     /// <summary>Reports the largest lag of the replication channels that count.</summary>
     private async Task<ReplicationState> QueryReplicaAsync(RoleCheck role, string? serverId, CancellationToken cancel)
     {
-        var all = await QueryChannelsAsync(cancel).ConfigureAwait(false);
+        if (await TryQueryChannelsAsync(role, cancel).ConfigureAwait(false) is not { } all)
+            return new(ReportedRole.Replica) { HidesLag = true };
         if (!IsMariadb)
             return ToReplica(all);
         role.RecordPath(serverId, [.. all.Where(channel => channel.LagSeconds is not null).Select(channel => channel.SourceId)]);
@@ -167,19 +172,31 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
     }
 
     /// <summary>Queries the channels once for each probe. The statements need MySQL 8.0.22 or MariaDB 10.5.</summary>
-    private async Task<List<Channel>> QueryChannelsAsync(CancellationToken cancel)
+    /// <returns>Null if the server rejects the query, and the check can do without it.</returns>
+    private async Task<List<Channel>?> TryQueryChannelsAsync(RoleCheck role, CancellationToken cancel)
     {
-        if (_channels is not null)
+        if (_channels is not null || (role.IsStatusDenied && !role.RequiresLag))
             return _channels;
-        var sql = IsMariadb ? "SHOW ALL REPLICAS STATUS" : "SHOW REPLICA STATUS";
-        var (columns, rows) = await session.QueryAsync(sql, cancel).ConfigureAwait(false);
-        columns = columns.ConvertAll(name =>
-            name?.Replace("Master", "Source", StringComparison.Ordinal).Replace("Slave", "Replica", StringComparison.Ordinal));
-        return _channels = rows.ConvertAll(row => new Channel(columns, row));
+        try
+        {
+            var sql = IsMariadb ? "SHOW ALL REPLICAS STATUS" : "SHOW REPLICA STATUS";
+            var (columns, rows) = await session.QueryAsync(sql, cancel).ConfigureAwait(false);
+            role.RecordStatusQuery(null);
+            columns = columns.ConvertAll(name =>
+                name?.Replace("Master", "Source", StringComparison.Ordinal).Replace("Slave", "Replica", StringComparison.Ordinal));
+            return _channels = rows.ConvertAll(row => new Channel(columns, row));
+        }
+        catch (ProbeFailure failure) when (failure.Code == ProbeCode.L7STS && !role.RequiresLag)
+        {
+            role.RecordStatusQuery(failure);
+            return null;
+        }
     }
 
-    private async Task<LogPosition?> QueryPositionAsync(string? serverId, CancellationToken cancel)
+    private async Task<LogPosition?> QueryPositionAsync(RoleCheck role, string? serverId, CancellationToken cancel)
     {
+        if (role.IsStatusDenied)
+            return null;
         // MySQL 8.2 renamed the statement.
         var sql = version.Split('.') is ["5", ..] or ["8", "0" or "1", ..] ? "SHOW MASTER STATUS" : "SHOW BINARY LOG STATUS";
         try
@@ -190,6 +207,7 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
         catch (ProbeFailure failure) when (failure.Code == ProbeCode.L7STS)
         {
             // A missing privilege must not take the primary out of service. The replicas' checks need the same one and report it.
+            role.RecordStatusQuery(failure);
             return null;
         }
     }
@@ -208,6 +226,12 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
         public string? SourceId => Find("Source_Server_Id");
 
         public LogPosition? Position => ToPosition(SourceId, Find("Relay_Source_Log_File"), Find("Exec_Source_Log_Pos"));
+
+        public bool IsApplying => Find("Replica_SQL_Running") == "Yes";
+
+        // The positions differ for ever if the source has crashed while it sent a transaction.
+        public bool HasBacklog => ToPosition(SourceId, Find("Source_Log_File"), Find("Read_Source_Log_Pos"))?.Offset > Position?.Offset
+            && Find("Replica_SQL_Running_State")?.Contains("has read all relay log", StringComparison.Ordinal) == false;
 
         public bool IsStopped => Find("Replica_IO_Running") == "No" && Find("Replica_SQL_Running") == "No";
 

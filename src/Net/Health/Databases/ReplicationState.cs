@@ -25,6 +25,12 @@ internal sealed record ReplicationState(ReportedRole Role)
     /// <summary>How far a replica considers itself behind. Null if that is unknown, because replication is not running.</summary>
     public long? LagSeconds { get; init; }
 
+    /// <summary>True if a replica does not reveal whether its replication runs.</summary>
+    public bool HidesLag { get; init; }
+
+    /// <inheritdoc cref="ProbeResult.Pair"/>
+    public PairState? Pair { get; init; }
+
     /// <summary>What a primary has written or a replica has applied; null if unknown.</summary>
     public LogPosition? Position { get; init; }
 

@@ -8,7 +8,12 @@ internal sealed class RoleCheck(string backend, string server, CheckSettings che
 {
     private const string GroupGrant = "SELECT ON performance_schema.*";
 
+    // The server counts each denied query as an error.
+    private static readonly TimeSpan DeniedQueryInterval = TimeSpan.FromSeconds(10);
+
     private readonly RoleSettings _settings = check.Probe.Role!;
+    private long? _deniedAt;
+    private bool _lacksGrant;
     private long? _replicaSeenAt;
     private bool _hasRestarted;
 
@@ -25,8 +30,23 @@ internal sealed class RoleCheck(string backend, string server, CheckSettings che
     /// <summary>Whether a replica's source is worth an extra query.</summary>
     public bool QueriesSource => _settings.Required == DatabaseRole.Primary;
 
-    /// <summary>Set by a probe whose account may not read the source, because the server counts each further attempt as an error.</summary>
-    public bool IsSourceDenied { get; set; }
+    /// <summary>True if a replica must fail when its lag cannot be queried.</summary>
+    public bool RequiresLag => MeasuresLag && !_settings.IsLagAdvisory;
+
+    /// <summary>True if the server may belong to a pair that replicates both ways, so that its positions are worth their queries.</summary>
+    public bool WatchesPair { get; set; } = check.Probe.Role!.IsSingleWriter;
+
+    /// <summary>True while the replication status must not be queried. Only a check that warns of the denial tries again.</summary>
+    public bool IsStatusDenied => _deniedAt is { } at && (!NeedsStatus || time.GetElapsedTime(at) < DeniedQueryInterval);
+
+    private bool NeedsStatus => WatchesPair || MeasuresLag;
+
+    /// <param name="failure">Null if the server has sent its replication status.</param>
+    public void RecordStatusQuery(ProbeFailure? failure)
+    {
+        _deniedAt = failure is null ? null : time.GetTimestamp();
+        _lacksGrant = failure?.ServerCode == MysqlGroup.PrivilegeDenied;
+    }
 
     /// <inheritdoc cref="ReplicationPaths.Record"/>
     public void RecordPath(string? id, string?[]? sources) => Paths.Record(backend, server, id, sources, check);
@@ -39,6 +59,7 @@ internal sealed class RoleCheck(string backend, string server, CheckSettings che
     {
         var result = EvaluateRole(state, progress);
         progress.LacksGroupGrant = state.LacksGroupGrant && result.Code != ProbeCode.L7STS;
+        progress.LacksStatusGrant = _lacksGrant && (state.HidesLag || (WatchesPair && state.Pair is { Sources: null }));
         if (progress.LacksGroupGrant && progress.Warning.Length == 0)
             progress.Warning = $"the group's state needs GRANT {GroupGrant}";
         progress.IsLastResort = progress.Galera is { IsDonor: true } && result.Code == ProbeCode.L7OK;
@@ -51,9 +72,10 @@ internal sealed class RoleCheck(string backend, string server, CheckSettings che
     {
         progress.ReplicationSource = state.Source;
         progress.Upstreams = state.Upstreams;
+        progress.Pair = state.Pair;
         var groupFault = FindGroupFault(state);
         if (state.Role is ReportedRole.Replica or ReportedRole.EmptyReplica)
-            return EvaluateReplica(state, groupFault);
+            return EvaluateReplica(state, groupFault, progress);
         progress.IsOutsideGroup = NeedsWrites && state.Group is { State: not GroupMembership.Online };
         if (groupFault is not null)
             return (ProbeCode.L7STS, groupFault);
@@ -94,12 +116,13 @@ internal sealed class RoleCheck(string backend, string server, CheckSettings che
         _replicaSeenAt = null;
         return new PrimaryClaim(state.Seniority, time.GetUtcNow().AddSeconds(-state.UptimeSeconds))
         {
-            HasRestarted = _hasRestarted,
+            // A group has elected its primary, however that server came to run.
+            HasRestarted = _hasRestarted && state.Group is not { HasMajority: true },
             RunId = state.RunId,
         };
     }
 
-    private (ProbeCode Code, string Detail) EvaluateReplica(ReplicationState state, string? groupFault)
+    private (ProbeCode Code, string Detail) EvaluateReplica(ReplicationState state, string? groupFault, ProbeProgress progress)
     {
         _replicaSeenAt = time.GetTimestamp();
         if (_settings.NeedsWrites)
@@ -108,13 +131,15 @@ internal sealed class RoleCheck(string backend, string server, CheckSettings che
             return (ProbeCode.L7STS, groupFault);
         if (state.Role == ReportedRole.EmptyReplica)
             return (ProbeCode.L7STS, "replica has not synchronized yet");
-        if (!MeasuresLag)
+        var isHidden = state is { HidesLag: true } or { LacksGroupGrant: true, LagSeconds: null };
+        if (!MeasuresLag || (isHidden && !RequiresLag))
             return (ProbeCode.L7OK, "replica");
 
-        if (positions.MeasureLag(backend, server, state, _settings.MaxLag) is not { } lag)
-            return (ProbeCode.L7STS, DescribeUnknownLag(state));
-        return lag <= _settings.MaxLag
-            ? (ProbeCode.L7OK, "replica")
-            : (ProbeCode.L7STS, $"replica lags more than {_settings.MaxLag.TotalSeconds:0} s");
+        var lag = positions.MeasureLag(backend, server, state, _settings.MaxLag);
+        if (lag <= _settings.MaxLag)
+            return (ProbeCode.L7OK, "replica");
+        progress.IsLagging = !RequiresLag;
+        var detail = lag is null ? DescribeUnknownLag(state) : $"replica lags more than {_settings.MaxLag.TotalSeconds:0} s";
+        return (RequiresLag ? ProbeCode.L7STS : ProbeCode.L7OK, detail);
     }
 }

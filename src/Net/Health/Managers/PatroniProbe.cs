@@ -101,7 +101,7 @@ internal sealed class PatroniProbe : IProbe
         var status = PatroniStatus.Parse(_response.Body, _time.GetUtcNow());
         if (!status.MayBeRunning)
             return new ProbeResult(ProbeCode.L7STS, ProbeText.ToPrintable($"PostgreSQL: {status.State}"), default);
-        return Evaluate(status.Replication ?? new(_settings.NeedsWrites ? ReportedRole.Primary : ReportedRole.Replica));
+        return Evaluate(status.Replication ?? new(_settings.NeedsWrites ? ReportedRole.Primary : ReportedRole.Replica) { HidesLag = true });
     }
 
     private ProbeResult EvaluateWithoutPatroni(ProbeResult own)
@@ -121,7 +121,7 @@ internal sealed class PatroniProbe : IProbe
     {
         var progress = new ProbeProgress();
         var (code, detail) = _role.Evaluate(state, progress);
-        return new ProbeResult(code, detail, default) { Primary = progress.Primary };
+        return new ProbeResult(code, detail, default) { Primary = progress.Primary, IsLagging = progress.IsLagging };
     }
 
     // Unlike a tcp check, it closes without a reset, which PostgreSQL would log.

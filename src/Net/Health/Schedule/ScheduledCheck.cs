@@ -215,7 +215,7 @@ internal abstract class ScheduledCheck(
     private static bool Differ(ProbeResult now, ProbeResult before) => now.Code != before.Code || now.Detail != before.Detail
         || now.Late != before.Late || now.Primary?.Seniority != before.Primary?.Seniority
         || now.Manager != before.Manager || now.Refusal != before.Refusal || now.Certificate != before.Certificate
-        || now.LacksGroupGrant != before.LacksGroupGrant
+        || now.LacksGroupGrant != before.LacksGroupGrant || now.LacksStatusGrant != before.LacksStatusGrant || now.Pair != before.Pair
         || now.ReplicationSource != before.ReplicationSource || now.Galera != before.Galera
         || now.DemandsStartTls != before.DemandsStartTls
         || now.IsOutsideGroup != before.IsOutsideGroup || now.Upstreams != before.Upstreams

@@ -30,6 +30,12 @@ public sealed record RoleSettings(DatabaseRole Required, TimeSpan MaxLag)
     /// </summary>
     public static readonly TimeSpan WriterGap = TimeSpan.FromSeconds(1.5);
 
+    /// <summary>The <c>max-lag</c> of read roles, and how far the spare server of a pair may be behind its writer.</summary>
+    public static readonly TimeSpan DefaultMaxLag = TimeSpan.FromSeconds(30);
+
+    /// <summary>True if <see cref="MaxLag"/> is the default. It then fails no check, and only ranks a replica below fresher ones.</summary>
+    public bool IsLagAdvisory { get; init; }
+
     /// <summary>Null if the servers' own reports decide.</summary>
     public FailoverManagerSettings? Manager { get; init; }
 

@@ -28,6 +28,8 @@ public abstract class GaleraTest : VirtualTimeTest
 
     protected List<string> ReplacedForLock { get; } = [];
 
+    protected int ServerCount { get; set; } = 3;
+
     private BackendSettings Backend => Samples.Backend with
     {
         Check = new CheckSettings(
@@ -36,16 +38,22 @@ public abstract class GaleraTest : VirtualTimeTest
                 Role = new(DatabaseRole.Primary, default) { IsSingleWriter = true, KeepsBlockedWriter = KeepsBlockedWriter },
             },
             Second, Second, Second, Second, Rise: 2, Fall: 3),
-        Servers = [.. Enumerable.Range(1, 3).Select(number => new ServerSettings($"s{number}", $"10.0.0.{number}", 3306, 100, false))],
+        Servers = [.. Enumerable.Range(1, ServerCount).Select(each => new ServerSettings($"s{each}", $"10.0.0.{each}", 3306, 100, false))],
     };
 
-    protected Node StartNode(string name)
+    protected Node StartNode(string name, string first = Synced)
     {
-        var node = new Node(name, Services.Traffic with { DataPlane = new FakeDataPlane(), HealthStates = new() });
+        var node = StartUnchecked(name, new());
+        Probe(node, first);
+        return node;
+    }
+
+    protected Node StartUnchecked(string name, HealthStateStore states)
+    {
+        var node = new Node(name, Services.Traffic with { DataPlane = new FakeDataPlane(), HealthStates = states });
         _nodes.Add(node);
         StartActor(node);
         Advance(BackendRoles.MaxPeerWait + Tick);
-        Probe(node, Synced);
         return node;
     }
 
@@ -54,7 +62,7 @@ public abstract class GaleraTest : VirtualTimeTest
     {
         foreach (var found in steps.Select(step => step.Split(' ')))
         {
-            var members = Enumerable.Range(0, 3).Where(index => found[index] != "dead" && !found[index].Contains("cut-off")).ToList();
+            var members = Enumerable.Range(0, 3).Where(index => IsMember(found[index])).ToList();
             foreach (var (index, server) in Backend.Servers.Index())
             {
                 var view = new GaleraState(CanCommit: true)
@@ -63,18 +71,30 @@ public abstract class GaleraTest : VirtualTimeTest
                     Members = string.Join(',', members.Select(member => Backend.Servers[member].Address)),
                     Index = members.IndexOf(index),
                 };
-                var last = ResultOf(found[index], view);
-                var result = new HealthMessages.ServerChecked("app", server.Name, StateOf(found[index]), last, default);
-                node.Services.HealthStates.Set(server, result);
-                Send(node, result);
+                if (found[index] == "bootstrapped")
+                    view = view with { View = 1, Members = server.Address, Index = 0 };
+                Report(node, index, StateOf(found[index]), ResultOf(found[index], view));
             }
 
             Advance(Tick);
         }
+
+        static bool IsMember(string found) => found is not ("dead" or "stopped" or "alone" or "bootstrapped") && !found.Contains("cut-off");
     }
 
-    protected void SetState(Node node, string server, string state) =>
-        Send(node, OverrideTable.Empty.With([new TrafficOverride("app", server, state, TrafficOverride.AsConfigured, 1, "h1")]));
+    protected void Report(Node node, int index, HealthState state, ProbeResult last)
+    {
+        var result = new HealthMessages.ServerChecked("app", Backend.Servers[index].Name, state, last, default);
+        node.Services.HealthStates.Set(Backend.Servers[index], result);
+        Send(node, result);
+    }
+
+    protected void SetState(Node node, string server, string state)
+    {
+        var stamp = Clock.GetUtcNow().ToUnixTimeMilliseconds();
+        var entries = server.Split(' ').Select(name => new TrafficOverride("app", name, state, TrafficOverride.AsConfigured, stamp, "h1"));
+        Send(node, OverrideTable.Empty.With(entries.Select(entry => entry with { StateStamp = stamp })));
+    }
 
     /// <summary>Lets nodes exchange their reports, which cross on the way, until they have settled. They see no other nodes.</summary>
     protected void Connect(params Node[] nodes)
@@ -83,6 +103,12 @@ public abstract class GaleraTest : VirtualTimeTest
         {
             var snapshot = Snapshots.Of(3);
             snapshot = snapshot with { Health = nodes.Aggregate(snapshot.Health, (health, node) => health.With(ReportOf(node))) };
+            foreach (var node in nodes)
+            {
+                var report = snapshot.Reports[node.Name] with { StalePrimaries = [.. node.Services.HealthStates.StalePrimaries] };
+                snapshot = snapshot with { Reports = snapshot.Reports.SetItem(node.Name, report) };
+            }
+
             Array.ForEach(nodes, node => Send(node, snapshot));
         }
     }
@@ -99,7 +125,7 @@ public abstract class GaleraTest : VirtualTimeTest
 
     private static HealthState StateOf(string found) => found switch
     {
-        "synced" or "idle" or "ahead" => HealthState.Up,
+        "synced" or "idle" or "ahead" or "alone" or "bootstrapped" => HealthState.Up,
         "rising" => HealthState.GoingUp,
         "falling" => HealthState.GoingDown,
         _ => HealthState.Down,
@@ -110,7 +136,9 @@ public abstract class GaleraTest : VirtualTimeTest
         var refused = new ProbeResult(ProbeCode.L7STS, found, default);
         return found switch
         {
-            "synced" or "rising" => refused with { Code = ProbeCode.L7OK, Galera = view },
+            "synced" or "rising" or "bootstrapped" => refused with { Code = ProbeCode.L7OK, Galera = view },
+            "alone" => refused with { Code = ProbeCode.L7OK, Primary = new PrimaryClaim(0, default), Pair = new PairState("1") },
+            "stopped" => refused with { Code = ProbeCode.L4CON, IsPortClosed = true },
             "desynced" => refused with { IsLastResort = true, Galera = view with { IsDonor = true } },
             "idle" => ResultOf("synced", view with { IdleAt = 7 }),
             "ahead" => ResultOf("synced", view with { IdleAt = 8 }),

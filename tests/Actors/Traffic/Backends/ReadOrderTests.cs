@@ -22,6 +22,8 @@ public sealed class ReadOrderTests : VirtualTimeTest
     [Theory]
     [InlineData("s2 s3", "primary replica replica")]
     [InlineData("s3", "primary lagging replica")]
+    [InlineData("s1", "primary behind down")]
+    [InlineData("s2", "down behind open")]
     [InlineData("s1", "primary lagging down")]
     [InlineData("s3", "primary lagging down", "primary lagging replica")]
     [InlineData("s3", "primary open replica")]
@@ -42,6 +44,8 @@ public sealed class ReadOrderTests : VirtualTimeTest
     [Theory]
     [InlineData("s3", "primary open replica")]
     [InlineData("s2 s3", "primary open open")]
+    [InlineData("s3", "primary behind replica")]
+    [InlineData("s2 s3", "primary behind behind")]
     [InlineData("", "primary down down")]
     public void Replicas_alone_never_include_the_primary(string pool, string step)
     {
@@ -62,6 +66,17 @@ public sealed class ReadOrderTests : VirtualTimeTest
         Probe(backend, "primary open replica");
         Assert.Empty(Services.Problems.Current);
         Assert.Empty(DataPlane.KillRequests);
+    }
+
+    [Fact]
+    public void Long_outdated_replica_is_a_warning_and_does_not_return_when_the_primary_is_lost()
+    {
+        var backend = Run(prefers: false, "primary behind replica");
+        Assert.Equal(ProblemKind.ServerBehind, Assert.Single(Services.Problems.Current).Kind);
+
+        Advance(2 * RoleSettings.DefaultMaxLag);
+        Probe(backend, "down behind behind");
+        Assert.Equal("s3", Pool);
     }
 
     [Fact]
@@ -92,6 +107,7 @@ public sealed class ReadOrderTests : VirtualTimeTest
         "primary" => (HealthState.Standby, new(ProbeCode.L7ROLE, "", default)),
         "replica" => (HealthState.Up, new(ProbeCode.L7OK, "", default)),
         "open" => (HealthState.Up, new(ProbeCode.L7OK, "", default) { IsUnconfirmed = true }),
+        "behind" => (HealthState.Up, new(ProbeCode.L7OK, "", default) { IsLagging = true }),
         "lagging" => (HealthState.Down, new(ProbeCode.L7STS, "", default)),
         "full" => (HealthState.Down, new(ProbeCode.L7STS, "", default) { Refusal = new(RefusalKind.Full, "", HidesRole: true) }),
         _ => (found == "falling" ? HealthState.GoingDown : HealthState.Down, new(ProbeCode.L4TOUT, "", default)),
@@ -100,7 +116,7 @@ public sealed class ReadOrderTests : VirtualTimeTest
     private static PrimaryCheck AsPrimary(string found) => found switch
     {
         "primary" => new(HealthState.Up, new(ProbeCode.L7OK, "", default) { Primary = new PrimaryClaim(1, default) }),
-        "replica" or "lagging" => new(HealthState.Standby, new(ProbeCode.L7ROLE, "", default)),
+        "replica" or "lagging" or "behind" => new(HealthState.Standby, new(ProbeCode.L7ROLE, "", default)),
         _ => new(HealthState.Down, new(ProbeCode.L7STS, "", default)),
     };
 

@@ -48,6 +48,16 @@ public sealed class SingleWriterTests : VirtualTimeTest
         Assert.Equal(areClosed, DataPlane.KillRequests.Any(kill => kill.Which.Server == "s1"));
     }
 
+    [Fact]
+    public void Full_primary_stays_beside_a_second_one()
+    {
+        StartBackend(hasBackup: false);
+        Run("primary down", "full down", "full primary", "full primary");
+
+        Assert.Equal("s1", Pool);
+        Assert.DoesNotContain(DataPlane.KillRequests, kill => kill.Which.Server == "s1");
+    }
+
     [Theory]
     [InlineData(false, "s1 s2")]
     [InlineData(true, "s1")]
@@ -149,7 +159,7 @@ public sealed class SingleWriterTests : VirtualTimeTest
         {
             var (state, code) = found switch
             {
-                "down" or "donor" => (HealthState.Down, ProbeCode.L7STS),
+                "down" or "donor" or "full" => (HealthState.Down, ProbeCode.L7STS),
                 "rising" => (HealthState.GoingUp, ProbeCode.L7OK),
                 "replica" => (HealthState.Standby, ProbeCode.L7ROLE),
                 _ => (HealthState.Up, ProbeCode.L7OK),
@@ -158,6 +168,7 @@ public sealed class SingleWriterTests : VirtualTimeTest
             {
                 Primary = found == "primary" ? new PrimaryClaim(1, default) : null,
                 IsLastResort = found == "donor",
+                Refusal = found == "full" ? new LoginRefusal(RefusalKind.Full, "", HidesRole: true) : null,
             };
             _backend.Tell(new HealthMessages.ServerChecked("app", $"s{index + 1}", state, last, Clock.GetUtcNow()));
             Advance(Tick);

@@ -58,6 +58,37 @@ public sealed class MariadbConnectionTests : IDisposable
     public async Task Error_is_reported_without_its_sqlstate() =>
         Assert.Equal("command denied", (await ProbeAsync(DatabaseRole.Replica, TimeSpan.FromSeconds(5))).Detail);
 
+    [Theory]
+    [InlineData("Yes Yes 0", false, false)]
+    [InlineData("Yes No", true, false)]
+    [InlineData(null, false, true)]
+    public async Task Default_lag_fails_no_replica(string? connection, bool isLagging, bool lacksGrant)
+    {
+        if (connection is not null)
+            SetConnections([connection], []);
+        var role = new RoleSettings(DatabaseRole.Replica, RoleSettings.DefaultMaxLag) { IsLagAdvisory = true };
+
+        var result = await ScriptedServer.RunAsync(new MysqlProbeSettings("monitor") { Role = role }, _server.Settings.Port);
+
+        Assert.Equal((true, isLagging, lacksGrant), (result.Ok, result.IsLagging, result.LacksStatusGrant));
+    }
+
+    [Fact]
+    public async Task Server_of_a_pair_shows_its_positions_without_a_privilege()
+    {
+        _server.Results["GLOBAL VARIABLES"] =
+        [
+            ["Name", "Value"], ["read_only", "OFF"], ["server_id", "2"], ["gtid_domain_id", "0"], ["gtid_binlog_state", "0-2-7"],
+            ["gtid_slave_pos", "0-1-9"],
+        ];
+        _server.Results["GLOBAL STATUS"] = [["Name", "Value"], ["Slaves_running", "1"]];
+
+        var result = await ProbeAsync(DatabaseRole.Primary, TimeSpan.Zero);
+
+        Assert.Equal((true, true, "0-2=7"), (result.LacksStatusGrant, result.Pair!.IsApplying, result.Pair.Written));
+        Assert.Equal((true, false), (result.Pair.Covers("0-1=9"), result.Pair.Covers("0-1=10")));
+    }
+
     public void Dispose() => _server.Dispose();
 
     private static IEnumerable<string?[]> ToRows(string name, string[] connections) =>

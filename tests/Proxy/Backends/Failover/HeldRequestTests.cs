@@ -177,6 +177,28 @@ public sealed class HeldRequestTests
         Assert.Equal("200 s2", site.Fetch("POST /"));
     }
 
+    [Theory]
+    [InlineData(true, "200 s2")]
+    [InlineData(false, "200 s3")]
+    public void Tcp_session_waits_for_the_checks_before_it_uses_a_backup(bool isMail, string response)
+    {
+        using var site = new FailoverSite(servers: 3, isHttp: false);
+        var servers = site.Pool.Servers;
+        site.Use(site.Pool with
+        {
+            Servers = [servers[0]],
+            BoundOnly = [servers[1] with { Backup = true, IsSpare = true }],
+            HasIndependentSessions = isMail,
+        });
+        site.S1.Dispose();
+        var client = site.Send("GET /");
+        Poll.Until(() => site.Counters.Retries > 0 || client.Available > 0, TimeSpan.FromSeconds(30), "s1 has refused");
+
+        site.Use(site.Pool with { Servers = [servers[2]] });
+
+        Assert.Equal(response, FailoverSite.Read(client));
+    }
+
     [Fact]
     public void Stale_page_comes_before_holding()
     {
