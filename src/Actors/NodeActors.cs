@@ -153,6 +153,7 @@ internal static class NodeActors
             .Receives<TrafficMessages.BackendTraffic>()
             .Receives<TrafficMessages.AllCountersRead>()
             .Receives<TrafficMessages.ClusterTraffic>()
+            .Receives<DiagnosisMessages.RequestsFailed>()
             .Receives<SettingsChanged>();
 
         yield return new ChildSpec("intent", settings => IntentActor.Props(settings.Node.Name, services.Intent, services.Time, timings))

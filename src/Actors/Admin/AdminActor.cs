@@ -72,6 +72,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
             Servers = HaproxyServerDetails.BuildAll(_settings, _backends),
         }));
         Receive<TrafficMessages.ClusterTraffic>(OnClusterTraffic);
+        Receive<DiagnosisMessages.RequestsFailed>(failed => status.Requests.AddFailures(failed.Failures));
 
         Receive<AdminMessages.GetVips>(_ => Sender.Tell(new AdminMessages.VipTable(BuildVipRows()) { Gaps = _gaps }));
         Receive<AdminMessages.GetNodes>(_ => Sender.Tell(ClusterTables.BuildNodeTable(_settings, _snapshot, time)));
@@ -202,7 +203,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
             DatabaseVips = [.. _settings.Vips.Select(vip => vip.Name).Where(snapshot.HasDatabaseSessions)],
             CutOff = CutOff,
             Trends = _status.Requests.Trends,
-            FailingVisits = _status.Requests.ListFailingVisits(ServiceMap.Of(_settings)),
+            FailingVisits = _status.Requests.ListFailingVisits(),
         };
     }
 

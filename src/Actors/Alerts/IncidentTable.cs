@@ -25,6 +25,9 @@ public sealed class IncidentTable(TimeProvider time)
     /// <summary>The time in Unix milliseconds, as the entries have it.</summary>
     public long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
 
+    /// <summary>The distance of <see cref="Now"/> from the monotonic clock. It changes when the wall clock is set.</summary>
+    public long ClockOffset => Now - (long)time.GetElapsedTime(0).TotalMilliseconds;
+
     public ImmutableArray<Incident> Read()
     {
         lock (_lock)

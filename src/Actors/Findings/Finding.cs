@@ -45,7 +45,7 @@ public sealed record Effect(string Title, Impact Impact, ImmutableArray<string> 
     /// <summary>True if the site's monitor has found it.</summary>
     public bool IsMonitored { get; init; }
 
-    /// <summary>What that monitor has observed, in place of <see cref="Finding.Evidence"/>.</summary>
+    /// <summary>What its monitor or visitors have observed, in place of <see cref="Finding.Evidence"/>.</summary>
     public string Evidence { get; init; } = "";
 
     /// <summary>Since when that monitor fails, in place of <see cref="Finding.Since"/>.</summary>
@@ -115,6 +115,14 @@ public sealed record Finding(StatusLevel Level, string Key, string Kind, string 
     public CauseLayout MeasureText() => ListsEffects && Effects.Any(effect => effect.Impact != Impact.Unknown)
         ? new(Cause.Length, DescribeEffects().Length)
         : CauseLayout.Whole;
+
+    /// <summary>True if an earlier text has the same cause and symptom, whatever its sites, nodes and shares.</summary>
+    public bool IsDescribedBy(string text)
+    {
+        var status = Evidence.IndexOf("status ", StringComparison.Ordinal);
+        var symptom = status >= 0 ? string.Join(' ', Evidence[status..].Split(' ', ',').Take(2)) : Evidence.Split(" on ")[0].Split(',')[0];
+        return !ListsEffects || (text.StartsWith(Cause, StringComparison.Ordinal) && text.Contains(symptom, StringComparison.Ordinal));
+    }
 
     /// <summary>Returns the finding as if it made only some of its sites unavailable, or null if it would then affect none.</summary>
     public Finding? Restrict(Func<string, bool> keeps)

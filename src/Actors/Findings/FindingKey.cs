@@ -13,6 +13,9 @@ internal readonly record struct FindingKey(string Group, string Subject)
     /// <summary>Several servers that fail together. The subject is the first address.</summary>
     public const string Servers = "servers";
 
+    /// <summary>The warning of one site or backend. It is not that of the servers, so that no neighbour's alert can hide it.</summary>
+    public const string Failing = "failing";
+
     public static FindingKey Parse(string key) => key.Split(' ', 2) is [var group, var subject] ? new(group, subject) : new(key, "");
 
     /// <summary>The sites that use the same servers share a key.</summary>
@@ -23,6 +26,8 @@ internal readonly record struct FindingKey(string Group, string Subject)
             [var only] => new(Server, only),
             [var first, ..] => new(Servers, first),
         };
+
+    public static FindingKey OfFailing(BackendView backend) => new(Failing, backend.Site.Length > 0 ? backend.Site : backend.Name);
 
     public static FindingKey OfProblem(StatusMessages.ProblemRow row, string subject, string node) => row.Kind.GetTraits().Subject switch
     {

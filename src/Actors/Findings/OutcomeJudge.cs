@@ -33,6 +33,7 @@ internal sealed class OutcomeJudge(StatusReport status, FindingKey key)
     private IEnumerable<BackendView> Backends => _seen.Service.Backends.Where(backend => key.Group switch
     {
         FindingKey.Server or FindingKey.Servers => backend.Servers.Any(server => server.Address == key.Subject),
+        FindingKey.Failing => FindingKey.OfFailing(backend) == key,
         _ => backend.Name == key.Subject,
     });
 
@@ -48,8 +49,11 @@ internal sealed class OutcomeJudge(StatusReport status, FindingKey key)
         if (MayBeHidden(nodes))
             return Outcome.Unconfirmed;
 
+        // The warning of a failing site does not end because the site has gone down.
+        if (key.Group == FindingKey.Failing)
+            unavailable.UnionWith(Backends.SelectMany(backend => backend.Entries));
         var entries = status.Entries.Where(entry => unavailable.Contains(entry.Name)).ToList();
-        if (entries.Exists(entry => !entry.IsServed && entry.State != EntryState.Closed))
+        if (entries.Exists(entry => !entry.MayBeServed && entry.State != EntryState.Closed))
             return Outcome.Superseded;
         if (own.Exists(finding => finding.IsUnconfirmed) || entries.Exists(entry => entry.IsUnconfirmed))
             return entries.Exists(HasRecovered) ? Outcome.Recovered : Outcome.Unconfirmed;
@@ -85,7 +89,7 @@ internal sealed class OutcomeJudge(StatusReport status, FindingKey key)
 
     private bool SubjectExists() => key.Group switch
     {
-        FindingKey.Server or FindingKey.Servers or FindingKey.Backend => Backends.Any(),
+        FindingKey.Server or FindingKey.Servers or FindingKey.Backend or FindingKey.Failing => Backends.Any(),
         FindingKey.Node => _seen.Nodes.Any(node => node.Name == key.Subject),
         FindingKey.Vip => _seen.Vips.Any(vip => vip.Name == key.Subject),
         _ => ProblemKinds.Parse(key.Group).GetTraits().Subject != SubjectKind.Backend || Backends.Any(),

@@ -24,7 +24,7 @@ internal sealed class ProblemFindings(Observations seen, BackendEffects backends
         if (kind.BlocksClients && !entry.Nodes.Any(problem.Nodes.Contains))
             return Impact.UnavailableOnStandby;
         var isFatal = kind.BlocksClients || problem.Severity == ProblemSeverity.Bad;
-        return isFatal && !entry.IsServed && entry.State != EntryState.Closed ? Impact.Unavailable : Impact.Degraded;
+        return isFatal && !entry.MayBeServed && entry.State != EntryState.Closed ? Impact.Unavailable : Impact.Degraded;
     }
 
     private IEnumerable<StatusMessages.ProblemRow> ListFolderProblems()

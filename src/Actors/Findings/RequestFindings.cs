@@ -5,7 +5,7 @@ using HaActors.Net.Status;
 
 namespace HaActors.Actors.Findings;
 
-/// <summary>Finds the servers that pass their checks but fail requests. The sites that use the same servers share a finding.</summary>
+/// <summary>Finds the servers that pass their checks but fail requests. The sites that use the same servers share an outage.</summary>
 internal sealed class RequestFindings(StatusMessages.ServiceReport service, BackendEffects effects)
 {
     private const string Command = "haactors errors";
@@ -23,6 +23,7 @@ internal sealed class RequestFindings(StatusMessages.ServiceReport service, Back
         var statuses = shares.Select(share => share.Status).Where(status => status > 0).Order().Select(status => $"{status}").ToList();
         var result = statuses.Count == 0 ? "failed" : $"got status {NameList.Format(statuses, Finding.MaxNames)}";
         var probe = shares.Select(share => share.Probe).FirstOrDefault(text => text is not null);
+        var path = shares.Where(share => share.Path is not null).MaxBy(share => share.Percent)?.Path;
         return failures[0].Verdict switch
         {
             RequestVerdict.Unconfirmed when probe is not null => $"no probe has passed since one failed on {nodes}",
@@ -30,7 +31,7 @@ internal sealed class RequestFindings(StatusMessages.ServiceReport service, Back
             _ when probe is not null => $"{probe.TrimEnd('.')}, also for a probe, on {nodes}",
             _ when AreSlow(failures) => $"the clients left before the responses arrived on {nodes}",
             _ when shares.Count == 0 => $"many recent ones failed on {nodes}",
-            _ => $"{shares.Max(share => share.Percent)}% {result} on {nodes}",
+            _ => $"{shares.Max(share => share.Percent)}% {result} on {nodes}" + (path is null ? "" : $", most often for {path}"),
         };
     }
 
@@ -58,8 +59,9 @@ internal sealed class RequestFindings(StatusMessages.ServiceReport service, Back
         from failure in service.Requests
         let backend = effects.Find(failure.Backend)
         where backend is { ServesClients: true }
-        group (Failure: failure, Backend: backend) by (Servers: FindingKey.OfServers(backend), failure.Verdict) into same
-        select DescribeServers(same.Key.Servers, [.. same.Select(each => each.Failure)], [.. same.Select(each => each.Backend)]);
+        let key = failure.Verdict == RequestVerdict.Doubtful ? FindingKey.OfFailing(backend) : FindingKey.OfServers(backend)
+        group (Failure: failure, Backend: backend) by (Id: key, failure.Verdict) into same
+        select DescribeServers(same.Key.Id, [.. same.Select(each => each.Failure)], [.. same.Select(each => each.Backend)]);
 
     private Finding DescribeServers(FindingKey key, List<RequestFailure> failures, List<BackendView> backends)
     {
@@ -77,16 +79,20 @@ internal sealed class RequestFindings(StatusMessages.ServiceReport service, Back
             RequestVerdict.Doubtful => Impact.Degraded,
             _ => Impact.Unknown,
         };
+        var described = effects.Describe(backends.OrderBy(each => each.Title, StringComparer.Ordinal).Select(each => (each, impact)));
+        var byEntries = failures.Zip(backends).ToLookup(each => each.Second.Entries, each => each.First);
         return Describe(key, target, failures) with
         {
             About = addresses.Count == 0 ? SubjectKind.Backend : SubjectKind.Server,
             Subjects = addresses.Count == 0 ? [backends[0].Name] : [.. servers.Select(server => server.Key)],
             Titles = [.. addresses.DefaultIfEmpty(backends[0].Title)],
-            Effects = effects.Describe(backends.OrderBy(each => each.Title, StringComparer.Ordinal).Select(backend => (backend, impact))),
+            Effects = [.. described.Select(effect => effect with { Evidence = DescribeOwn(effect) })],
             NeedsRequest = !failures.TrueForAll(failure => failure.Share is { IsBrief: true })
                 && !backends.TrueForAll(backend => backend.IsMonitored)
                 && (failures.Exists(failure => failure.Frontend.Length == 0) || backends.Exists(backend => !backend.IsChecked)),
         };
+
+        string DescribeOwn(Effect effect) => DescribeEvidence([.. byEntries[effect.Entries]]);
     }
 
     private IEnumerable<Finding> FindByFrontend() =>

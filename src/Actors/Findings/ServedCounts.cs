@@ -25,8 +25,8 @@ public static class ServedCounts
         // A node without VIPs depends on no other node.
         var isKnown = !(seen.Service.IsJoining && seen.Vips.Count > 0)
             && seen.Problems.All(problem => problem.Kind != ProblemKind.UnconfirmedOwner);
-        var lacking = entries.Where(entry => !entry.IsServed || entry.IsUnconfirmed).Select(entry => entry.Name).ToList();
-        var unconfirmed = entries.Count(entry => entry.IsServed && entry.IsUnconfirmed);
+        var lacking = entries.Where(entry => !entry.IsServed).Select(entry => entry.Name).ToList();
+        var unconfirmed = entries.Count(entry => entry.MayBeServed && entry.IsUnconfirmed);
         var text = $"{entries.Count - lacking.Count} of {Format(entries.Count, noun, plural)} {(isKnown ? "served" : "may be served")}";
         var level = entries.Select(LevelOf).Append(isKnown ? StatusLevel.Good : StatusLevel.Warning).Max();
         yield return new Finding(level, plural, plural, unconfirmed == 0 ? text : $"{text}, {unconfirmed} unconfirmed")
@@ -37,7 +37,7 @@ public static class ServedCounts
 
     private static StatusLevel LevelOf(EntryView entry) => entry switch
     {
-        { IsServed: true, IsUnconfirmed: true } => StatusLevel.Warning,
+        { MayBeServed: true, IsUnconfirmed: true } => StatusLevel.Warning,
         { IsServed: true } => StatusLevel.Good,
         { State: EntryState.Closed } => StatusLevel.Wanted,
         { State: <= EntryState.Degraded, Certificate: CertificateCondition.Pending } => StatusLevel.Wanted,

@@ -13,6 +13,9 @@ public static class DiagnosisMessages
     /// <summary>The recent failures of all nodes.</summary>
     public sealed record FailureGroups(ImmutableArray<FailureGroup> Groups) : INodeMessage;
 
+    /// <summary>Published with a sample of the requests that servers have just failed on this node.</summary>
+    public sealed record RequestsFailed(ImmutableArray<FailureCount> Failures) : INodeMessage;
+
     /// <summary>Requests a <see cref="Route"/> from this node's proxy.</summary>
     public sealed record TraceRoute(RouteQuery Query) : IDiagnosisQuery, INeedsWorker;
 

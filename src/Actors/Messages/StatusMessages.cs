@@ -126,7 +126,7 @@ public static class StatusMessages
         /// <summary>The failed requests of all reachable nodes, and the earlier ones that no success has followed.</summary>
         public ImmutableArray<RequestFailure> Requests { get; init; } = [];
 
-        /// <summary>This node's backends whose visitors' failures would be an outage if their site had no monitor.</summary>
+        /// <summary>This node's backends whose visitors fail so often that a change must not cause it, even if status only warns.</summary>
         public ImmutableArray<string> FailingVisits { get; init; } = [];
 
         /// <summary>In configuration order, including those of the sites.</summary>

@@ -29,6 +29,9 @@ public sealed record BackendView(string Name, string Title, ImmutableArray<Serve
     /// <summary>True if this node has seen a request succeed on any node, after the last failures.</summary>
     public bool IsWorking { get; init; }
 
+    /// <summary>When it last saw that, in Unix milliseconds; 0 for never.</summary>
+    public long SucceededAt { get; init; }
+
     /// <inheritdoc cref="ServiceMap.IsMonitored"/>
     public bool IsMonitored { get; init; }
 

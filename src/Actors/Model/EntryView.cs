@@ -18,7 +18,7 @@ public enum EntryState
 {
     Up,
 
-    /// <summary>All clients are served, but a server is down.</summary>
+    /// <summary>A server is down, some requests fail, or no success has followed an outage.</summary>
     Degraded,
 
     /// <summary>An operator has closed the frontend.</summary>
@@ -62,11 +62,14 @@ public sealed record EntryView(string Name, EntryState State, ImmutableArray<Bac
 
     public CertificateCondition Certificate { get; init; }
 
-    /// <summary>True if its last requests failed, and it has had none since.</summary>
+    /// <summary>True if it was down, and no request has succeeded since.</summary>
     public bool IsUnconfirmed { get; init; }
 
     /// <summary>Null unless it is a site with <c>monitor</c>.</summary>
     public MonitorView? Monitor { get; init; }
 
-    public bool IsServed => State <= EntryState.Degraded && Certificate == CertificateCondition.Usable;
+    public bool IsServed => MayBeServed && !IsUnconfirmed;
+
+    /// <summary>True if nothing is known to keep its clients from being served.</summary>
+    public bool MayBeServed => State <= EntryState.Degraded && Certificate == CertificateCondition.Usable;
 }

@@ -22,8 +22,10 @@ public enum RequestVerdict
     /// <summary>They failed, but the node that saw it has had no further requests, has restarted, or has lost the VIP.</summary>
     Unconfirmed,
 
-    /// <summary>Many of them failed, but a scanner or one broken URL could be the cause.</summary>
+    /// <summary>A share of them fails, which is a warning. The manual calls that failing.</summary>
     Doubtful,
+
+    /// <summary>All of them keep failing, so the backend is down.</summary>
     Failing,
 }
 

@@ -14,11 +14,16 @@ internal static class UnconfirmedOwners
 
     /// <param name="hasStalled">True if all observations of this node may be outdated.</param>
     public static IEnumerable<StatusMessages.ProblemRow> Find(
-        IEnumerable<AdminMessages.VipRow> vips, ClusterObservation observation, bool hasStalled)
+        IReadOnlyCollection<AdminMessages.VipRow> vips, ClusterObservation observation, bool hasStalled)
     {
         // A joining node neither receives heartbeats nor sends pings, so it would miss the loss of an owner.
         var isJoining = !observation.Snapshot.View.SelfIsUp || NetworkProblems.FindUnknownMembers(observation).Any();
         var late = NetworkProblems.FindLateReports(observation).SelectMany(row => row.Nodes).ToHashSet();
+
+        // A gateway that does not reply for one VIP leaves the whole link in doubt.
+        var unanswered = observation.Wire.Unconfirmed.Concat(ListIgnoredByGateway(observation));
+        var unreached = vips.Where(vip => vip.Owner == observation.Self && unanswered.Contains(vip.Name))
+            .Select(vip => InterfaceOf(vip.Name)).ToHashSet();
         var present = observation.CurrentReports.Where(report => IsPresent(report.Node) && !late.Contains(report.Node));
         var claimed = present.SelectMany(report => report.Owned.Select(owned => owned.Vip).Where(vip => IsReached(report.Node, vip)))
             .ToHashSet();
@@ -37,10 +42,22 @@ internal static class UnconfirmedOwners
 
         bool IsPresent(string node) => node == observation.Self
             ? !IsUnheard(observation.Wire)
-            : observation.Judge(node) == PeerVerdict.Present && (!isJoining || observation.PeersOf(node).Any());
+            : observation.Judge(node) == PeerVerdict.Present && (!isJoining || observation.PeersOf(node).Any()) && !IsMissedByMost(node);
+
+        // This node may share an island with it.
+        bool IsMissedByMost(string node)
+        {
+            var others = observation.CurrentReports.Where(report => report.Node != node).ToList();
+            var addresses = observation.PeersOf(node).SelectMany(peer => peer.Addresses);
+            var missing = others.Where(report => report.Observed?.Silent.Intersect(addresses).Any() == true);
+            return 2 * missing.Count(report => report.Node != observation.Self) > others.Count;
+        }
 
         bool IsReached(string node, string vip) =>
-            node != observation.Self || observation.Settings.Seeds.Length <= 1 || !observation.Wire.Unconfirmed.Contains(vip);
+            node != observation.Self || observation.Settings.Seeds.Length <= 1
+            || !(observation.Wire.Unconfirmed.Contains(vip) || unreached.Contains(InterfaceOf(vip)));
+
+        string? InterfaceOf(string vip) => observation.Settings.Vips.FirstOrDefault(each => each.Name == vip)?.Interface;
 
         bool IsConfirmed(AdminMessages.VipRow vip)
         {
@@ -64,6 +81,12 @@ internal static class UnconfirmedOwners
             return !hasJustReturned && (isHeardOnClusterNetwork || !withServers.Value.Contains(vip));
         }
     }
+
+    /// <summary>Only for a node that is alone. The report of a peer shows that its frames get out.</summary>
+    private static IEnumerable<string> ListIgnoredByGateway(ClusterObservation observation) =>
+        observation.CurrentReports.ToList() is [var own]
+            ? (own.Problems ?? []).Where(problem => problem.Kind == ProblemKind.SilentGateway).Select(problem => problem.Subject)
+            : [];
 
     private static HashSet<string> ListVipsWithServers(ServiceMap map) =>
     [

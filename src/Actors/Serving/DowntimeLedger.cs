@@ -19,9 +19,14 @@ internal sealed class DowntimeLedger(TimeProvider time)
     private readonly Dictionary<string, Item> _items = [];
     private readonly HashSet<string> _succeeded = [];       // since the last reports
 
+    private readonly Dictionary<string, long> _succeededAt = [];
+
     private long Now => 1000 * time.GetUtcNow().ToUnixTimeSeconds();
 
     public Downtime? Find(string backend) => _items.GetValueOrDefault(backend)?.Period;
+
+    /// <summary>Returns 0 if this process has seen no success.</summary>
+    public long GetSucceededAt(string backend) => _succeededAt.GetValueOrDefault(backend);
 
     /// <summary>Continues an outage of an earlier process.</summary>
     public void Resume(string backend) => _items[backend] = new Item { Period = new(Now, Now), IsInterrupted = true };
@@ -51,11 +56,14 @@ internal sealed class DowntimeLedger(TimeProvider time)
         }
 
         _succeeded.Clear();
+        foreach (var backend in _succeededAt.Keys.Where(backend => map.FindBackend(backend) is null))
+            _succeededAt.Remove(backend);
     }
 
     public void OnSuccess(string backend)
     {
         _succeeded.Add(backend);
+        _succeededAt[backend] = Now;
         if (!_items.TryGetValue(backend, out var item))
             return;
         item.SucceededAt = Now;

@@ -116,7 +116,7 @@ internal sealed class MonitorSeries(MonitorSettings settings, ServerSettings ser
     }
 
     /// <summary>A URL that was already failing when the monitor passed has a fault of its own, and earns no further turn.</summary>
-    /// <param name="isNew">True if a URL has failed that was not failing before.</param>
+    /// <param name="isNew">True if a path has failed that was not failing before, or many visitors have in a row.</param>
     public void OnVisitorFailed(long now, bool isNew)
     {
         if (isNew || !_excusesKnownFailures)

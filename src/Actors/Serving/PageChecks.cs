@@ -7,6 +7,8 @@ namespace HaActors.Actors.Serving;
 /// <summary>Derives from a backend's settings the request of its status probe or monitor. Pure.</summary>
 internal static class PageChecks
 {
+    private const int MaxHeadBytes = 65536;
+
     // A probe has failed long before this. The node still waits, because servers such as PHP-FPM also run abandoned requests.
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
@@ -14,8 +16,18 @@ internal static class PageChecks
     public static bool ResemblesVisit(BackendSettings backend) =>
         backend is { Site: { } site, Http: { Route: { Login: null, Users: null }, Rules.IsEmpty: true } } && !site.Contains('*');
 
-    public static CheckSettings Create(ServiceMap map, BackendSettings backend, ServerSettings server)
+    public static bool ProbesHomePage(BackendSettings backend) => backend.Check?.Probe is not HttpProbeSettings { Uri: not "/" };
+
+    /// <param name="seeksPage">See <see cref="DueProbe.SeeksPage"/>. Like a visitor, that probe tries the site's folder first.</param>
+    public static CheckSettings Create(ServiceMap map, BackendSettings backend, ServerSettings server, bool seeksPage = false)
     {
+        if (seeksPage)
+        {
+            var home = Create(map, backend, server, health: null, backend.Http.Route?.RequestHeaders ?? []);
+            var page = (PageProbeSettings)home.Probe with { MonitorUrl = "/", MaxHeadBytes = MaxHeadBytes };
+            return backend.Http.Folder is null ? home : home with { Probe = page };
+        }
+
         var check = backend.CheckOf(server) ?? backend.Check;
         var health = check is { Port: 0, Host: null, Probe: HttpProbeSettings { Method: "GET" or "HEAD" } http } ? http : null;
         return Create(map, backend, server, health, backend.Http.Route?.RequestHeaders ?? []);

@@ -16,6 +16,9 @@ internal sealed record DueProbe(ProbeSeries Series, BackendSettings Backend, Lis
 
     /// <summary>True if its visitors' failed requests for the home page can stand for a probe that cannot start.</summary>
     public bool HasLostHomePage { get; init; }
+
+    /// <summary>True if visitors get only 404. The probe then requests the home page, and fails with that status too.</summary>
+    public bool SeeksPage { get; init; }
 }
 
 /// <summary>
@@ -79,13 +82,13 @@ internal sealed class ProbeQueue(IProbeFactory probes, TimeProvider time)
         else if (servers.Count == 0 && next.HasLostHomePage)
             next.Series.AdoptVisitorsFailure();
         if (servers.Count > 0 && servers.TrueForAll(server => !_reserved.Contains(server.Address) && IsFree(server, next.IsUrgent, now)))
-            next.Series.Start(servers.ConvertAll(SendTo), now);
+            next.Series.Start(servers.ConvertAll(SendTo), now, next.SeeksPage);
         _reserved.UnionWith(servers.Select(server => server.Address));
 
         ProbeRun SendTo(ServerSettings server)
         {
             var kind = next.IsUrgent ? RequestKind.Priority : RequestKind.Regular;
-            return Send(next.Backend.Name, PageChecks.Create(map, next.Backend, server), server, now, kind);
+            return Send(next.Backend.Name, PageChecks.Create(map, next.Backend, server, next.SeeksPage), server, now, kind);
         }
     }
 

@@ -2,6 +2,19 @@ using HaActors.Net.Health;
 
 namespace HaActors.Actors.Serving;
 
+/// <summary>What one reading has added to a <see cref="ProbeSeries"/>.</summary>
+internal enum ProbeEvent
+{
+    None,
+    Passed,
+
+    /// <summary>A probe has passed, and the one before it had failed.</summary>
+    Recovered,
+
+    /// <summary>An error, a timeout or a late response.</summary>
+    Failed,
+}
+
 /// <summary>
 /// The successive status probes of one backend or server. Its owner collects each result with the next reading of the counters. Times are
 /// in seconds.
@@ -10,6 +23,9 @@ internal sealed class ProbeSeries
 {
     /// <summary>The limits of the pause after a failure, which starts at a second and doubles.</summary>
     public const int ShortPause = 4, MediumPause = 40, LongPause = 600;
+
+    public const int NotFound = 404;
+    public const string NotFoundText = "status 404";
 
     private const int PauseAfterPass = 10;
     private const int IntervalPerCost = 10, MaxSlowInterval = 180;
@@ -31,6 +47,14 @@ internal sealed class ProbeSeries
 
     public bool HasTimedOut => Failure == TimeoutText;
 
+    public bool LacksPage => Failure == NotFoundText;
+
+    /// <summary>That of the last <see cref="DueProbe"/>.</summary>
+    public bool SeeksPage { get; private set; }
+
+    /// <summary>True if the last probe has got a status below 400.</summary>
+    public bool HasFoundPage => _runs.Exists(run => run.Outcome?.Page is { Status: < 400 });
+
     public long StartedAt { get; private set; } = -1;
 
     /// <summary>When the last result was collected.</summary>
@@ -46,8 +70,9 @@ internal sealed class ProbeSeries
         && now - EndedAt >= (_backOff == 0 ? PauseAfterPass : Math.Min(_backOff, maxPause))
         && now - StartedAt >= Math.Min(IntervalPerCost * Math.Min(Cost, _previousCost), MaxSlowInterval);
 
-    public void Start(List<ProbeRun> runs, long now)
+    public void Start(List<ProbeRun> runs, long now, bool seeksPage = false)
     {
+        SeeksPage = seeksPage;
         _previousCost = Cost;
         _runs = runs;
         _awaitsResult = true;
@@ -86,7 +111,9 @@ internal sealed class ProbeSeries
 
     private ProbeEvent CollectResult(long now)
     {
-        var outcomes = _runs.ConvertAll(run => run.Outcome);
+        var outcomes = _runs.ConvertAll(run => SeeksPage && run.Outcome is { Page.Status: NotFound } missing
+            ? missing with { Code = ProbeCode.L7STS, Detail = NotFoundText }
+            : run.Outcome);
         var isIncomplete = outcomes.Exists(outcome => outcome is null);
         var hasPassed = outcomes.Exists(outcome => outcome is { Ok: true });
         if (isIncomplete && !hasPassed && GetWait(now) < ProbeRun.TimeoutSeconds)

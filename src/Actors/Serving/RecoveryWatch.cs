@@ -14,9 +14,12 @@ public readonly record struct BackendResults(string Node, string Backend, long S
 /// </summary>
 public sealed class RecoveryWatch
 {
+    private const int ApplicationError = 500;
+
     private readonly Dictionary<string, RequestFailure> _failures = [];
     private readonly HashSet<string> _working = [];
-    private readonly HashSet<string> _resumedEntries = [];
+    private readonly Dictionary<string, RequestFailure> _resumedEntries = [];
+    private readonly Dictionary<string, Entry> _entryOf = [];   // the backends that stand for a whole entry
     private HashSet<string> _reported = [];
     private Dictionary<(string Node, string Backend), BackendResults> _previous = [];
 
@@ -31,22 +34,24 @@ public sealed class RecoveryWatch
 
     internal DowntimeLedger? Downtimes { get; init; }
 
-    /// <summary>The unconfirmed backends whose probe has failed, so that a probe from this node can show their recovery.</summary>
-    public HashSet<string> ListAwaitingProbe() =>
-        [.. Unconfirmed.Where(failure => failure.Share?.Probe is not null).Select(failure => failure.Backend)];
-
-    public void OnProbePassed(string backend) => OnSuccess(backend);
+    public void OnSuccess(string backend)
+    {
+        _working.Add(backend);
+        Downtimes?.OnSuccess(backend);
+    }
 
     /// <summary>Continues the outages of an earlier process that no success has followed. Call it before the actors start.</summary>
     public void Resume(IEnumerable<Incident> stored)
     {
         foreach (var incident in stored.Where(incident => incident.IsOpen || incident.AwaitsSuccess()))
         {
-            var failing = incident.SplitSpans().Where(span => span is { End: 0, AwaitsSuccess: true });
-            _resumedEntries.UnionWith(failing.Select(span => span.Names));
             var since = DateTimeOffset.FromUnixTimeMilliseconds(incident.Start);
+            var failure = new RequestFailure(incident.Node, "", RequestVerdict.Failing, since);
+            foreach (var span in incident.SplitSpans().Where(span => span.AwaitsSuccess))
+                _resumedEntries[span.Names] = failure with { Share = new(100, 0) { Period = new(span.Start, span.End) } };
+            var probe = incident.Cause.Contains(ProbeSeries.NotFoundText, StringComparison.Ordinal) ? ProbeSeries.NotFoundText : "";
             foreach (var backend in incident.Probed)
-                _failures[backend] = new(incident.Node, backend, RequestVerdict.Failing, since) { Share = new(100, 0) { Probe = "" } };
+                _failures[backend] = failure with { Backend = backend, Share = new(100, 0) { Probe = probe } };
         }
     }
 
@@ -54,17 +59,20 @@ public sealed class RecoveryWatch
     {
         var map = ServiceMap.Of(settings);
         var failures = new ServiceCheck(settings, snapshot).FindFailedRequests().ToList();
-        ResumeDowntimes(map);
+        ResumeEntries(map);
+        ConfirmEntries();
         Downtimes?.OnReports(failures, map);
-        var reported = failures.FindAll(failure => NeedsRequest(failure, map));
+        var reported = failures.Select(failure => AddBackend(failure, map)).Where(failure => NeedsRequest(failure, map)).ToList();
         foreach (var failure in reported)
             Remember(failure);
         _reported = [.. reported.Select(failure => failure.Backend)];
 
         foreach (var backend in _failures.Keys.Where(backend => !_reported.Contains(backend)).ToList())
         {
-            // A failing check explains the failures, and will show their end. A monitor needs no visitor either.
-            if (map.IsMonitored(backend) || map.LoginsOf(backend).Append(backend).Any(each => FailsChecks(each, map, snapshot)))
+            // A failing check explains failed connections, but not an application's errors. A monitor needs no visitor.
+            var mayBeChecked = _failures[backend].Share?.Status is not (ApplicationError or ProbeSeries.NotFound);
+            var failsChecks = map.LoginsOf(backend).Append(backend).Any(each => FailsChecks(each, map, snapshot));
+            if (map.IsMonitored(backend) || (mayBeChecked && failsChecks))
                 OnSuccess(backend);
             if (_working.Contains(backend) || map.FindBackend(backend) is null)
                 _failures.Remove(backend);
@@ -98,12 +106,6 @@ public sealed class RecoveryWatch
         report.EmptyBackends?.Contains(backend) == true
         && (map.FindBackend(backend) is { NeedsServers: false } || snapshot.Health.AreAllServersDown(report.Node, backend)));
 
-    private void OnSuccess(string backend)
-    {
-        _working.Add(backend);
-        Downtimes?.OnSuccess(backend);
-    }
-
     private void OnFailure(string backend)
     {
         if (_failures.ContainsKey(backend))
@@ -111,13 +113,42 @@ public sealed class RecoveryWatch
         Downtimes?.OnFailure(backend);
     }
 
-    private void ResumeDowntimes(ServiceMap map)
+    // The history names only the site, and not its path.
+    private void ResumeEntries(ServiceMap map)
     {
-        if (_resumedEntries.Count == 0)
-            return;
-        foreach (var entry in map.Entries.Where(entry => _resumedEntries.Contains(entry.Name) && !entry.Backends.IsEmpty))
-            Downtimes?.Resume(entry.Backends[^1]);
+        foreach (var entry in _resumedEntries.Count == 0 ? [] : map.Entries.Where(entry => !entry.Backends.IsEmpty))
+        {
+            if (!_resumedEntries.TryGetValue(entry.Name, out var failure))
+                continue;
+            var own = entry.Backends[^1];
+            if (failure.Share!.Period!.End == 0)
+                Downtimes?.Resume(own);
+            if (!entry.Backends.Any(_failures.ContainsKey) && _failures.TryAdd(own, failure with { Backend = own }))
+                _entryOf[own] = entry;
+        }
+
         _resumedEntries.Clear();
+    }
+
+    // A frontend in mode tcp does not report which of its backends has failed.
+    private RequestFailure AddBackend(RequestFailure failure, ServiceMap map)
+    {
+        var entry = failure.Backend.Length > 0 ? null : map.Entries.FirstOrDefault(each => each.Name == failure.Frontend);
+        if (entry is not { Backends: [.., var own] })
+            return failure;
+        _working.ExceptWith(entry.Backends);
+        _entryOf[own] = entry;
+        return failure with { Backend = own };
+    }
+
+    // A success of any backend confirms an entry whose failed backend is unknown.
+    private void ConfirmEntries()
+    {
+        foreach (var (own, _) in _entryOf.Where(each => each.Value.Backends.Any(_working.Contains)).ToList())
+        {
+            _entryOf.Remove(own);
+            OnSuccess(own);
+        }
     }
 
     private void Remember(RequestFailure failure)

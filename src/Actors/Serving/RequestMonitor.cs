@@ -21,9 +21,11 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
     private readonly long _started = time.GetTimestamp();
     private readonly ProbeQueue _probes = new(probes, time);
     private readonly CheckProblems _checks = new(time);
+    private readonly PortProblems _ports = new(probes, time);
+    private readonly ProxyProblems _proxies = new();
     private long _origin;
     private Dictionary<string, RequestWindow> _frontends = [];
-    private Dictionary<string, VisitHistory> _backends = [];
+    private Dictionary<string, BackendStatus> _backends = [];
 
     public RecoveryWatch Recoveries { get; } = new() { Downtimes = new(time) };
 
@@ -59,6 +61,8 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
         Monitors.Report(problems, _origin);
         Monitors.ReportLoops(settings.Sites, problems);
         _checks.Update(settings, health, problems, now);
+        _ports.Update(settings, health, problems, now);
+        _proxies.Update(map, counters, problems, now);
         var serving = counters.Backends.Where(read => _backends.GetValueOrDefault(read.Backend)?.HasNewPages(read.Exchanges) == true)
             .Select(read => map.PoolOf(read.Backend)).ToHashSet();
         _backends = (from backend in settings.Backends
@@ -74,7 +78,7 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
 
         ShareRecoveries(map);
         Probe(map, health, now);
-        var failing = ListBackends(RequestVerdict.Failing, map);
+        var failing = ListBackends(map, (status, isMonitored) => isMonitored ? null : status.Outage);
         // Without a default backend, a frontend refuses every unknown name by design.
         foreach (var frontend in settings.Frontends.Where(frontend => _backends.ContainsKey(frontend.Backend)))
         {
@@ -86,7 +90,7 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
         }
 
         Report(ProblemKind.FailedRequests, ProblemSeverity.Bad, failing, problems);
-        Report(ProblemKind.OnlyErrors, ProblemSeverity.Warning, ListBackends(RequestVerdict.Doubtful, map), problems);
+        Report(ProblemKind.OnlyErrors, ProblemSeverity.Warning, ListBackends(map, FindWarning), problems);
 
         // A missing server or folder is a fault of its own, and its failures must not count once it has ended.
         bool IsEmpty(string backend) => health.GetValueOrDefault(backend)?.Failed == true || unreadable.Contains(backend);
@@ -100,6 +104,13 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
     {
         foreach (var backend in backends)
             _backends.Remove(backend);
+    }
+
+    /// <summary>Notes the paths of the worker's latest failures.</summary>
+    public void AddFailures(IEnumerable<FailureCount> failures)
+    {
+        foreach (var failure in failures.Where(each => each.Request.Length > 0))
+            _backends.GetValueOrDefault(failure.Kind.Backend)?.WorstPath.Add(failure.Request, Now);
     }
 
     /// <summary>Names a backend in a sentence.</summary>
@@ -119,8 +130,15 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
     }
 
     /// <inheritdoc cref="StatusMessages.ServiceReport.FailingVisits"/>
-    internal ImmutableArray<string> ListFailingVisits(ServiceMap map) =>
-        [.. _backends.Where(each => each.Value.Verdict == RequestVerdict.Failing).Select(each => each.Key).Where(map.IsMonitored)];
+    internal ImmutableArray<string> ListFailingVisits() => [.. _backends.Where(each => each.Value.StopsRollout).Select(each => each.Key)];
+
+    // With a monitor, even the loss of all visitors only warns.
+    private static FailureShare? FindWarning(BackendStatus status, bool isMonitored)
+    {
+        if (status.Outage is not { } outage)
+            return status.Warning;
+        return isMonitored ? status.Warning ?? new(outage.Percent, outage.Status) : null;
+    }
 
     private static void Report(
         ProblemKind kind, ProblemSeverity severity, Dictionary<string, (string Title, FailureShare Share)> failures, NodeProblems problems)
@@ -146,29 +164,24 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
 
     private void Probe(ServiceMap map, IReadOnlyDictionary<string, HealthMessages.BackendChanged> health, long now)
     {
-        var awaited = Recoveries.ListAwaitingProbe();
+        var unconfirmed = Recoveries.Unconfirmed.ToDictionary(failure => failure.Backend, failure => failure.Share ?? new(100, 0));
         List<DueProbe> due = [];
-        foreach (var (name, history) in _backends)
+        foreach (var (name, status) in _backends)
         {
-            var judge = history.Judge;
-            var isAwaited = awaited.Contains(name);
-            judge.InheritsOutage = isAwaited;
-            var probe = history.Evidence.Probe;
-            if (probe.Event == ProbeEvent.Recovered || (probe.Event == ProbeEvent.Passed && isAwaited))
-                Recoveries.OnProbePassed(name);
-            if (probe is { Event: ProbeEvent.Failed, IsReliable: true } && isAwaited)
+            var probe = status.Probe;
+            var isAwaited = (probe.Inherited = unconfirmed.GetValueOrDefault(name))?.Probe is not null;
+            var hasPassed = status.Probed == ProbeEvent.Recovered || (status.Probed == ProbeEvent.Passed && isAwaited);
+            if (hasPassed || (probe.HasServedPage && probe.Inherited is not null))
+                Recoveries.OnSuccess(name);
+            if (status.Probed == ProbeEvent.Failed && probe.IsReliable && isAwaited)
                 Recoveries.Downtimes?.OnProbeFailed(name);
-            var awaitsRecovery = isAwaited || (history.Verdict is not null && judge.Probes.Failure is not null);
-            if (judge.WantsProbe(awaitsRecovery) && map.FindBackend(name) is { NeedsServers: true } backend)
-            {
-                var servers = SelectServers(map, health.GetValueOrDefault(name), ServerCondition.Usable).Take(MaxServersPerProbe);
-                due.Add(new(judge.Probes, backend, [.. servers])
-                {
-                    IsUrgent = judge.IsUrgent,
-                    SharesTimeout = judge.MayHang,
-                    HasLostHomePage = judge.HasLostHomePage,
-                });
-            }
+            var backend = map.FindBackend(name)!;
+            if (probe.FindDue(backend, hasFinding: (status.Outage ?? status.Warning) is not null, now) is not { } next)
+                continue;
+            var servers = next.SeeksPage && backend is { NeedsServers: false, Http.Folder: not null }
+                ? SiteMonitors.ListTargets(backend, null, map)
+                : SelectServers(map, health.GetValueOrDefault(name), ServerCondition.Usable);
+            due.Add(next with { Servers = [.. servers.Take(MaxServersPerProbe)] });
         }
 
         var suspects = Suspects.ListDueProbes(map, now).ToList();
@@ -181,25 +194,23 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
 
     private void ShareRecoveries(ServiceMap map)
     {
-        var siblings = _backends.Where(each => each.Value.Evidence.HasRecovered).SelectMany(each => map.FindBackend(each.Key)!.Servers)
+        var siblings = _backends.Where(each => each.Value.HasRecovered).SelectMany(each => map.FindBackend(each.Key)!.Servers)
             .Select(server => server.Address).Distinct().SelectMany(map.ServersAt);
         foreach (var (backend, _) in siblings)
             _backends.GetValueOrDefault(backend)?.ExpectRecovery();
     }
 
-    private Dictionary<string, (string Title, FailureShare Share)> ListBackends(RequestVerdict verdict, ServiceMap map) =>
+    private Dictionary<string, (string Title, FailureShare Share)> ListBackends(
+        ServiceMap map, Func<BackendStatus, bool, FailureShare?> findShare) =>
         (from each in _backends
-         where each.Value.Verdict is not null && MonitorOf(map, each.Key)?.IsDown != true
-         let isMonitored = map.IsMonitored(each.Key)
-         where verdict == (isMonitored ? RequestVerdict.Doubtful : each.Value.Verdict)
-         let own = each.Value.Share
-         let share = isMonitored ? new FailureShare(own.Percent, own.Status) { IsSlow = own.IsSlow } : own
+         let share = findShare(each.Value, map.IsMonitored(each.Key))
+         where share is not null && MonitorOf(map, each.Key)?.IsDown != true
          select (RequestProblems.SubjectOfBackend(each.Key), (Describe(map, each.Key), share))).ToDictionary();
 
-    private VisitHistory AddReading(BackendSettings backend, ExchangeCounters read, bool servesPages, long now, TimeSpan delay)
+    private BackendStatus AddReading(BackendSettings backend, ExchangeCounters read, bool servesPages, long now, TimeSpan delay)
     {
         if (!_backends.TryGetValue(backend.Name, out var history) || !history.IsContinuedBy(read))
-            history = new VisitHistory(read, PageChecks.ResemblesVisit(backend));
+            history = new BackendStatus(read, backend);
         history.Add(read, servesPages, now, (long)delay.TotalSeconds, _origin);
         return history;
     }

@@ -62,6 +62,11 @@ internal sealed class ServiceSurvey
 
     private HashSet<string> UnconfirmedBackends => field ??= [.. Recoveries.Unconfirmed.Select(failure => failure.Backend)];
 
+    private HashSet<string> FailingBackends =>
+        field ??= [.. Requests.Where(each => each.Verdict != RequestVerdict.Failing).Select(each => each.Backend)];
+
+    private List<RequestFailure> Requests => field ??= [.. _check.FindFailedRequests(), .. Recoveries.Unconfirmed];
+
     private Dictionary<string, MonitorView> MonitorViews =>
         field ??= _settings.Sites.Where(site => site.Monitor is not null).ToDictionary(site => site.Name, ViewOfMonitor);
 
@@ -77,7 +82,7 @@ internal sealed class ServiceSurvey
             Owners = _snapshot.Owners(),
             Backends = backends,
             Entries = [.. _map.Entries.Select(entry => ViewOf(entry, [.. entry.Backends.Select(backend => byName[backend])]))],
-            Requests = [.. _check.FindFailedRequests(), .. Recoveries.Unconfirmed],
+            Requests = [.. Requests],
         };
     }
 
@@ -106,6 +111,7 @@ internal sealed class ServiceSurvey
             IsChecked = settings.Servers.All(settings.IsChecked),
             IsMonitored = monitor is not null,
             IsWorking = monitor is null ? Recoveries.Working.Contains(backend) : monitor.Downtime is null,
+            SucceededAt = Recoveries.Downtimes?.GetSucceededAt(backend) ?? 0,
             Downtime = monitor is null ? Recoveries.Downtimes?.Find(backend) : monitor.Downtime,
         };
     }
@@ -176,9 +182,8 @@ internal sealed class ServiceSurvey
             return EntryState.Down;
         if (nodes.Exists(node => FailsAnyPart(node, entry) || FailsRequests(node, entry)))
             return EntryState.Partial;
-        return backends.Any(backend => !backend.IsUnused && backend.Servers.Any(server => server.Condition == ServerCondition.Down))
-            ? EntryState.Degraded
-            : EntryState.Up;
+        var lacksServer = backends.Any(each => !each.IsUnused && each.Servers.Any(server => server.Condition == ServerCondition.Down));
+        return lacksServer || entry.Backends.Any(FailingBackends.Contains) ? EntryState.Degraded : EntryState.Up;
     }
 
     private bool FailsAsAWhole(string node, Entry entry) =>
@@ -202,11 +207,16 @@ internal sealed class ServiceSurvey
         // This node's report lags behind its own checks.
         if (node == NoNode || (node == Self && _own.GetValueOrDefault(backend)?.Failed == true && !MayBeEmpty(backend)))
             return true;
-        if (_faultsOf[(node, backend)].Any(fault => fault.DisablesBackend))
+        if (_faultsOf[(node, backend)].Any(fault => fault.DisablesBackend) || HasExpiredCrl(node, backend))
             return true;
         var isIncomplete = node != Self && _faultsOf[(node, "")].Any(fault => fault.Kind == FaultKind.Incomplete);
         return isIncomplete && !_snapshot.Health.HasReport(node, backend);
     }
+
+    // Without health checks, nothing else shows that every handshake with the servers fails.
+    private bool HasExpiredCrl(string node, string backend) => _map.FindBackend(backend)?.Tls?.CrlFile is not null
+        && (_snapshot.Reports.GetValueOrDefault(node)?.Problems ?? []).Any(problem => problem.Kind == ProblemKind.Certificate
+            && problem.Subject.StartsWith($"ha.backends.{backend}.tls.crl-file ", StringComparison.Ordinal));
 
     // The VIP table names a router outside the cluster by its address. Reports omit one on the machine of a former member.
     private bool HasForeignOwner(string vip) =>

@@ -16,9 +16,13 @@ internal sealed class SiteMonitor(long? downSince, bool isLooping)
 {
     private const int FailuresToFall = MonitorSeries.FailuresToFall, MaxNames = 3;
 
+    // If the only busy URL of a site is broken, nothing in its visitors' results shows that the rest has failed too.
+    private const int FailuresForTurn = 10;
+
     private readonly VisitorStall _stall = new();
     private readonly RedirectLoopWatch _loop = new(isLooping);
     private Dictionary<string, ExchangeCounters> _counters = [];
+    private long _failuresInARow;   // since the last success of a visitor or the monitor
 
     // An outage cannot have begun while a server that has left since still worked.
     private long _workingServerLeftAt;
@@ -94,8 +98,11 @@ internal sealed class SiteMonitor(long? downSince, bool isLooping)
         _counters = backends.ToDictionary(backend => backend.Backend, backend => backend.Exchanges);
         var visits = _counters.Select(each => new VisitCounts(before.GetValueOrDefault(each.Key, ExchangeCounters.None), each.Value))
             .ToList();
-        if (visits.Exists(each => each.Failed + each.Lost > 0))
-            Series.ForEach(series => series.OnVisitorFailed(now, isNew: visits.Exists(each => each.NewFailures > 0)));
+        var failed = visits.Sum(each => Math.Max(each.Failed, each.Lost));
+        _failuresInARow = visits.Exists(each => each.Good > 0) ? 0 : _failuresInARow + failed;
+        var isNew = _failuresInARow >= FailuresForTurn || visits.Exists(each => each.NewFailures > 0);
+        if (failed > 0)
+            Series.ForEach(series => series.OnVisitorFailed(now, isNew));
         _stall.Add(visits, now);
         ShareTimeout();
     }
@@ -124,6 +131,7 @@ internal sealed class SiteMonitor(long? downSince, bool isLooping)
             DownSince = null;
             SharesTimeout = false;
             PassedAt = series.PassedAt;
+            _failuresInARow = 0;
             _stall.OnMonitorPassed(PassedAt!.Value);
         }
 

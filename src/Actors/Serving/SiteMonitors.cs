@@ -121,9 +121,7 @@ internal sealed class SiteMonitors(TimeProvider time)
             probe.Series.Start([run], _now);
     }
 
-    private SiteMonitor Create(string site) => new(_resumed.Contains(site) ? _now : null, _resumedLoops.Contains(site));
-
-    private static List<ServerSettings> ListTargets(BackendSettings backend, HealthMessages.BackendChanged? health, ServiceMap map)
+    public static List<ServerSettings> ListTargets(BackendSettings backend, HealthMessages.BackendChanged? health, ServiceMap map)
     {
         // A folder takes the place of a server in the queue. No probe connects to it.
         if (!backend.NeedsServers)
@@ -135,4 +133,6 @@ internal sealed class SiteMonitors(TimeProvider time)
             return servers;
         return servers.Min(server => server.Priority) is { } best ? servers.FindAll(server => server.Priority == best) : [first];
     }
+
+    private SiteMonitor Create(string site) => new(_resumed.Contains(site) ? _now : null, _resumedLoops.Contains(site));
 }

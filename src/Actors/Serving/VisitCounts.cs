@@ -21,7 +21,9 @@ internal readonly struct VisitCounts(ExchangeCounters before, ExchangeCounters n
 
     public long HomeFailures { get; } = now.HomeFailures - before.HomeFailures;
 
-    public long Repeated { get; } = now.RepeatedFailures - before.RepeatedFailures;
+    public long Regressions { get; } = now.RegressedVisits - before.RegressedVisits;
+
+    public long NotFound { get; } = now.NotFoundVisits - before.NotFoundVisits;
 
     public long Abandoned { get; } = now.AbandonedVisits - before.AbandonedVisits;
 
@@ -40,9 +42,4 @@ internal readonly struct VisitCounts(ExchangeCounters before, ExchangeCounters n
     public long Lost { get; } = now.LostVisits - before.LostVisits;
 
     public long BrokenPaths { get; } = now.BrokenPaths - before.BrokenPaths;
-
-    public long Polled { get; } = now.PolledFailures - before.PolledFailures;
-
-    /// <summary>The failures of URLs that have worked with the same query, and those that reached no server.</summary>
-    public long KnownUrlFailures => Outages - HomeFailures + Repeated;
 }

@@ -4,7 +4,7 @@ using HaActors.Net.Model;
 
 namespace HaActors.Config.Services;
 
-/// <summary>Finds the clients that a frontend of mode kernel would leave unserved under a good status.</summary>
+/// <summary>Finds the clients that a frontend of mode kernel would leave unserved.</summary>
 internal static class KernelModeWarnings
 {
     /// <param name="isOffline">True if the nodes' addresses are unknown.</param>

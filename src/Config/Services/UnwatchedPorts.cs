@@ -7,7 +7,7 @@ namespace HaActors.Config.Services;
 
 /// <summary>
 /// Finds the further single TCP ports of <c>keep-port</c>. Unlike those of a range, they usually belong to another daemon, whose failure
-/// nothing would notice.
+/// causes no failover.
 /// </summary>
 /// <param name="written">The configuration with its services.</param>
 /// <param name="expanded">The same with their frontends and backends.</param>
@@ -27,7 +27,7 @@ internal sealed class UnwatchedPorts(NodeConfiguration settings, ConfigObject wr
         where ports.Count > 0
         let path = $"ha.{(frontend.ServiceProtocol is null ? "frontends" : "services")}.{frontend.Name}"
         select $"{path}: keep-port does not watch port {string.Join(", ", ports)}. If a server refuses such a port, its clients fail "
-            + $"without failover or alert. Unless all ports must reach one server, as with FTP or TURN, {Advise(frontend, backend, ports)}";
+            + $"without failover; status warns. Unless all ports must reach one server, as with FTP or TURN, {Advise(frontend, backend, ports)}";
 
     private static IEnumerable<string> TextsOf(ConfigValue? list) => SiteEntries.ItemsOf(list).OfType<ConfigScalar>().Select(x => x.Text);
 

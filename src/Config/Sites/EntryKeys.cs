@@ -31,7 +31,7 @@ internal static class EntryKeys
         "cache", "timeout", "buffer-requests", "compress", "backend.cache", "backend.compression", "backend.timeout-server",
         "backend.timeout-tunnel", "backend.buffer-requests", "backend.request-buffer-size", "buffer-responses", "backend.buffer-responses",
         "backend.status-probe", "x-accel-buffering", "backend.x-accel-buffering", "waiting-room", "waiting-room-page",
-        "waiting-room-admit",
+        "waiting-room-admit", "backend.failing-percent",
         "server-error-pages", "backend.server-error-pages", "server-error-pages-for", "backend.server-error-pages-for",
     ];
 

@@ -56,6 +56,7 @@ internal sealed partial class RouteReader(
     private static readonly string[] RequestKeys =
     [
         "rules", "response-rules", "acls", "max-body-size", "compression", "buffer-requests", "request-buffer-size", "buffer-responses",
+        "failing-percent",
         "status-probe", "x-accel-buffering", "abandoned-requests", ServerErrorPageReader.PagesKey, ServerErrorPageReader.ClientsKey,
     ];
 

@@ -100,6 +100,8 @@ internal static class TrafficReader
             else if (Endpoints.ParseBinds(isUdp ? text.Text[UdpPrefix.Length..] : text.Text) is { IsEmpty: false } endpoints)
             {
                 (isUdp ? udpBinds : binds).AddRange(endpoints);
+                if (!isUdp && endpoints is [var single])
+                    blank = blank with { SinglePorts = blank.SinglePorts.Add(single.Port) };
             }
             else
             {
@@ -274,6 +276,7 @@ internal static class TrafficReader
             MayBeEmpty = section.GetBool("may-be-empty"),
             HoldsFailedServers = section.GetBool("hold-failed-servers"),
             UsesStatusProbe = section.GetBool("status-probe"),
+            FailingPercent = section.GetInt("failing-percent", 0, 100),
             ResolveInterval = section.GetDuration("resolve-interval", TimeSpan.FromSeconds(1), BackendSettings.MaxResolveInterval),
             Timeouts = new ServerTimeouts(
                 section.GetDuration("timeout-connect", TimeSpan.Zero, MaxTimeout),

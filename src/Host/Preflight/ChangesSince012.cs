@@ -130,6 +130,8 @@ internal sealed class ChangesSince012(ConfigResult read) : ReleaseChanges("0.12"
 
     private Change[] ListStatusChanges() =>
     [
+        new(Backends(backend => Services.Alerts.HasTargets && backend.NeedsServers && IsHttp(backend)),
+            "a warning is now sent if a tenth of the requests get a 5xx, and only the failure of all is critical; see failing-percent"),
     ];
 
     private Change[] ListLimitChanges() =>

@@ -69,6 +69,9 @@ public sealed record FrontendSettings(
     /// <summary>Those of <see cref="Binds"/> that the operator has not written. The frontend opens without them if it must.</summary>
     public ImmutableArray<IPEndPoint> OptionalBinds { get; init; } = [];
 
+    /// <summary>The TCP ports of <see cref="Binds"/> that are not written as part of a range.</summary>
+    public ImmutableArray<int> SinglePorts { get; init; } = [];
+
     /// <summary>Set in mode kernel, where Linux forwards connections without the proxy; otherwise null.</summary>
     public KernelSettings? Kernel { get; init; }
 
@@ -241,6 +244,9 @@ public sealed record BackendSettings(
 
     /// <summary>False if status judges the servers by their visitors and health checks alone.</summary>
     public bool UsesStatusProbe { get; init; } = true;
+
+    /// <summary>The share of failed requests from which status warns, 1-100; 0 for never.</summary>
+    public int FailingPercent { get; init; } = 10;
 
     /// <summary>The programs to run when a server changes state.</summary>
     public NotifySettings Notify { get; init; } = NotifySettings.None;

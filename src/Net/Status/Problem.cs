@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace HaActors.Net.Status;
 
 /// <summary>How much a problem matters.</summary>
@@ -29,6 +31,10 @@ public sealed record FailureShare(int Percent, int Status)
 {
     /// <summary>How the probe of the servers has failed, such as "status 500". Null unless the probe confirms the failures.</summary>
     public string? Probe { get; init; }
+
+    /// <summary>The method and path that have failed most often, without a query. Null if none stands out.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Path { get; init; }
 
     /// <summary>True while neither a probe nor their duration confirms the failures. Their end then needs no proof.</summary>
     public bool IsBrief { get; init; }

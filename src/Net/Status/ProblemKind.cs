@@ -11,7 +11,7 @@ public enum ProblemKind
     /// <summary>Subject: <c>frontend NAME</c> or <c>backend NAME</c>.</summary>
     FailedRequests,
 
-    /// <summary>Many recent requests failed, but that proves no outage. Subject: <c>backend NAME</c>. The node still serves.</summary>
+    /// <summary>A share of the recent requests has failed. Subject: <c>backend NAME</c>. The node still serves.</summary>
     OnlyErrors,
 
     /// <summary>A site's monitor fails on this node, whether or not its clients arrive here. Subject: the site.</summary>
@@ -19,6 +19,12 @@ public enum ProblemKind
 
     /// <summary>A site's monitor passes, but ends in a redirect loop. Subject: the backend of its URL.</summary>
     RedirectLoop,
+
+    /// <summary>A limit refuses the visitors behind a proxy that is not trusted. Subject: the backend's name.</summary>
+    UntrustedProxy,
+
+    /// <summary>The clients of one port or address family fail, although the servers are up. Subject: the frontend's name.</summary>
+    UnservedListener,
     OwnerWithoutServers,
 
     /// <summary>Requests have shown that a server fails. Subject: its address. The node still serves.</summary>

@@ -68,6 +68,8 @@ public static class ProblemKinds
         new(ProblemKind.OnlyErrors, "errors"),
         new(ProblemKind.Monitor, "site show") { Timing = AlertTiming.Slow },
         new(ProblemKind.RedirectLoop, "site show", SubjectKind.Backend),
+        new(ProblemKind.UntrustedProxy, "lb clients", SubjectKind.Backend),
+        new(ProblemKind.UnservedListener, "check", SubjectKind.Frontend),
         new(ProblemKind.OwnerWithoutServers, "health show"),
         new(ProblemKind.SuspectServer, "lb show", SubjectKind.Server),
         new(ProblemKind.WaitingRoom, "site show", SubjectKind.Backend) { Timing = AlertTiming.Slow },

@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace HaActors.Proxy.Failures;
 
 /// <summary>
@@ -11,11 +13,12 @@ internal sealed class UrlHistory
     private const int Failing = 2;
     private const int Flags = Worked | Failing;
 
+    // A hexadecimal number or a UUID.
+    private const int MinIdLength = 16;
+    private static readonly SearchValues<byte> IdCharacters = SearchValues.Create("0123456789abcdefABCDEF-"u8);
+
     private readonly int[] _urls = new int[1 << 15];
     private readonly int[] _lastFailureOfBackend = new int[1 << 10];
-
-    // Unlike the flag Failing, it also covers URLs that have never worked, and abandoned requests.
-    private readonly int[] _troubled = new int[1 << 12];
 
     public PathHistory Paths { get; } = new();
 
@@ -26,6 +29,23 @@ internal sealed class UrlHistory
         hash.Add(isTls);
         hash.AddBytes(host);
         hash.AddBytes(requestLine.LastIndexOf(" HTTP/"u8) is > 0 and var version ? requestLine[..version] : requestLine);
+        return hash.ToHashCode();
+    }
+
+    /// <summary>Like <see cref="Hash"/>, without the query and the ids: <c>/users/17</c> is the same path as <c>/users/18</c>.</summary>
+    public static int HashPath(bool isTls, ReadOnlySpan<byte> host, int method, ReadOnlySpan<byte> path)
+    {
+        var hash = new HashCode();
+        hash.Add((2 * method) + (isTls ? 1 : 0));
+        hash.AddBytes(host);
+        foreach (var range in path.Split((byte)'/'))
+        {
+            var segment = path[range];
+            var isId = !segment.ContainsAnyExceptInRange((byte)'0', (byte)'9')
+                || (segment.Length >= MinIdLength && !segment.ContainsAnyExcept(IdCharacters));
+            hash.AddBytes(isId && !segment.IsEmpty ? "*"u8 : segment);
+        }
+
         return hash.ToHashCode();
     }
 
@@ -51,22 +71,6 @@ internal sealed class UrlHistory
         EntryOf(url) = url | Flags;
         return !isRepeat;
     }
-
-    /// <summary>Returns false if the previous request for the URL has failed or was lost too.</summary>
-    public bool BeginTrouble(int url)
-    {
-        var isNew = TroubleOf(url) != url;
-        TroubleOf(url) = url;
-        return isNew;
-    }
-
-    public void EndTrouble(int url)
-    {
-        if (TroubleOf(url) == url)
-            TroubleOf(url) = 0;
-    }
-
-    private ref int TroubleOf(int url) => ref _troubled[url & (_troubled.Length - 1)];
 
     private ref int EntryOf(int url) => ref _urls[url & (_urls.Length - 1)];
 }

@@ -4,7 +4,7 @@ namespace HaActors.Proxy.Failures;
 
 /// <summary>What a request has asked for, which decides how much its result says about the site.</summary>
 /// <param name="Url">See <see cref="UrlHistory.Hash"/>.</param>
-/// <param name="Path">The same without the query.</param>
+/// <param name="Path">See <see cref="UrlHistory.HashPath"/>.</param>
 /// <param name="IsAsset">True for a file that often still works while the application fails.</param>
 internal readonly record struct VisitTarget(int Url, int Path, bool IsHomePage, bool IsAsset)
 {
@@ -33,9 +33,8 @@ internal readonly record struct VisitTarget(int Url, int Path, bool IsHomePage, 
     }
 
     /// <param name="isStale">True if the cache has replaced a failure.</param>
-    public void CountSuccess(CounterCell counters, UrlHistory urls, int status, bool isStale)
+    public void CountSuccess(CounterCell counters, int status, bool isStale)
     {
-        urls.EndTrouble(Url);
         counters.Add(isStale ? ExchangeCounter.StaleVisits : ExchangeCounter.GoodVisits, 1);
         if (!IsAsset && status is (>= 200 and < 300) or NotModified)
             counters.Add(ExchangeCounter.GoodPages, 1);
@@ -43,56 +42,31 @@ internal readonly record struct VisitTarget(int Url, int Path, bool IsHomePage, 
             counters.Add(ExchangeCounter.HomeResponses, 1);
     }
 
-    /// <summary>Counts a 5xx response, or one that the server did not complete.</summary>
-    public void CountFailure(CounterCell counters, UrlHistory urls)
-    {
-        counters.Add(ExchangeCounter.FailedVisits, 1);
-        CountTrouble(counters, urls);
-    }
-
     /// <summary>Counts what a 5xx response proves.</summary>
     public void CountError(CounterCell counters, UrlHistory urls, string backend, bool hasReachedServer)
     {
-        if (urls.Paths.HasWorked(Path))
-            CountLoss(counters, urls);
-        else if (!urls.Paths.OnFailure(Path))
-            counters.Add(ExchangeCounter.PolledFailures, 1);
-
+        CountLoss(counters, urls, urls.Paths.HasWorked(Path));
         if (urls.OnFailure(Url, backend) || !hasReachedServer)
-        {
             counters.Add(ExchangeCounter.OutageVisits, 1);
-        }
         else if (IsHomePage)
-        {
-            counters.Add(ExchangeCounter.OutageVisits, 1);
             counters.Add(ExchangeCounter.HomeFailures, 1);
-        }
-        else if (urls.HasWorked(Url))
-        {
-            counters.Add(ExchangeCounter.RepeatedFailures, 1);
-        }
+        if (urls.HasWorked(Url) || !hasReachedServer)
+            counters.Add(ExchangeCounter.RegressedVisits, 1);
     }
 
     /// <summary>Counts a client that has left without a response.</summary>
     public void CountAbandonment(CounterCell counters, UrlHistory urls, long now)
     {
         counters.Add(ExchangeCounter.AbandonedVisits, 1);
-        if (!urls.Paths.ShouldBePrompt(Path, now))
-            return;
-        CountLoss(counters, urls);
-        CountTrouble(counters, urls);
+        if (urls.Paths.ShouldBePrompt(Path, now))
+            CountLoss(counters, urls, hasWorked: true);
     }
 
-    private void CountTrouble(CounterCell counters, UrlHistory urls)
+    private void CountLoss(CounterCell counters, UrlHistory urls, bool hasWorked)
     {
-        if (urls.BeginTrouble(Url))
-            counters.Add(ExchangeCounter.NewFailures, 1);
-    }
-
-    private void CountLoss(CounterCell counters, UrlHistory urls)
-    {
-        counters.Add(ExchangeCounter.LostVisits, 1);
-        if (urls.Paths.OnFailure(Path))
-            counters.Add(ExchangeCounter.BrokenPaths, 1);
+        var isNew = urls.Paths.OnFailure(Path);
+        counters.Add(ExchangeCounter.NewFailures, isNew ? 1 : 0);
+        counters.Add(ExchangeCounter.LostVisits, hasWorked ? 1 : 0);
+        counters.Add(ExchangeCounter.BrokenPaths, hasWorked && isNew ? 1 : 0);
     }
 }

@@ -222,7 +222,10 @@ internal sealed class ClientLimits
             trace?.Add("limit", $"{Settings.Name}: over {Settings.Text}, then {Settings.ThenText}");
             // For a request, LimitStage adds the waits of all its limits.
             var wait = IsForConnections ? Table.GetWait(source, now) : 0;
-            return new(Settings.Then, ShouldLog: trace is null && Table.RecordRefusal(source, now, client.Source), Math.Max(wait, 1));
+            return new(Settings.Then, ShouldLog: trace is null && Table.RecordRefusal(source, now, client.Source), Math.Max(wait, 1))
+            {
+                IsByAddress = Settings.Key.On == StickKey.Source,
+            };
         }
     }
 }
@@ -239,6 +242,11 @@ internal readonly record struct LimitDecision(LimitAction? Then, bool ShouldLog,
 
     /// <summary>True if a rule has refused the request for its <c>tracked-rate</c>. That is no client error.</summary>
     public bool IsOverQuota { get; init; }
+
+    public bool IsByAddress { get; init; }
+
+    /// <summary>The hash of X-Forwarded-For, if the limit has counted the address of an untrusted proxy instead. Otherwise null.</summary>
+    public int? ForwardedClient { get; init; }
 
     public bool Blocks => Then is not (null or LimitAction.Log);
 

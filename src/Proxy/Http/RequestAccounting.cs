@@ -23,6 +23,8 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     // A client that leaves sooner has changed its mind.
     private const int MinAbandonedMilliseconds = 1000;
 
+    private const int RefusalsPerSample = 8;
+
     // The request's text for the log, held from its arrival until the end of the response. Null if the request will not be logged.
     private RequestLogText? _logText;
     private HttpRecord _record;
@@ -95,10 +97,8 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         _path.SetPath(host, head.Path(bytes));
         var path = head.Path(bytes);
         var isHomePage = head.Method is RequestMethod.Get or RequestMethod.Head && path is [(byte)'/'] && head.Query(bytes).IsEmpty;
-        var line = head.RequestLine(bytes);
-        var url = UrlHistory.Hash(session.IsTls, host, line);
-        var withoutQuery = line.IndexOf((byte)'?') is > 0 and var query ? UrlHistory.Hash(session.IsTls, host, line[..query]) : url;
-        _target = new(url, withoutQuery, isHomePage, VisitTarget.IsAssetPath(path));
+        var url = UrlHistory.Hash(session.IsTls, host, head.RequestLine(bytes));
+        _target = new(url, UrlHistory.HashPath(session.IsTls, host, (int)head.Method, path), isHomePage, VisitTarget.IsAssetPath(path));
         if (!session.Frontend.IsLogging)
             return;
         _logText = Loop.Messages.LogTexts.Rent();
@@ -336,7 +336,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         route.Counters.Add(ExchangeCounter.Visits, 1);
         if (HasFailed(outcome))
         {
-            _target.CountFailure(route.Counters, urls);
+            route.Counters.Add(ExchangeCounter.FailedVisits, 1);
             var status = _record.Status >= 500 ? _record.Status : 0;
             route.Counters.Set(ExchangeCounter.LastFailure, (Loop.Now * ExchangeCounter.StatusRange) + status);
             if (!isSuccess)
@@ -344,12 +344,30 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         }
         else if (isSuccess)
         {
-            _target.CountSuccess(route.Counters, urls, _record.Status, isStale: _replacedStatus >= 500);
+            _target.CountSuccess(route.Counters, _record.Status, isStale: _replacedStatus >= 500);
         }
         else if (IsAbandoned)
         {
             _target.CountAbandonment(route.Counters, urls, Loop.Now);
         }
+        else if (LimitDecision.ForwardedClient is { } client)
+        {
+            CountProxiedRefusal(route.Counters, client);
+        }
+        else if (_record.Status == 404)
+        {
+            route.Counters.Add(ExchangeCounter.NotFoundVisits, 1);
+        }
+    }
+
+    // One client that floods through a proxy deserves its refusals, so it stops counting once it has been sampled.
+    private static void CountProxiedRefusal(CounterCell counters, int client)
+    {
+        if (counters.Read(ExchangeCounter.RefusedClient) == client)
+            return;
+        if (counters.Read(ExchangeCounter.ProxiedRefusals) % RefusalsPerSample == 0)
+            counters.Set(ExchangeCounter.RefusedClient, client);
+        counters.Add(ExchangeCounter.ProxiedRefusals, 1);
     }
 
     private static bool IsIndependentOfUrl(SessionOutcome outcome) => outcome is SessionOutcome.NoServer or SessionOutcome.ConnectFailed

@@ -55,6 +55,14 @@ internal sealed class LimitStage() : RequestStage("limits")
         var wait = request.OnRefusedByLimit();
         if (decision.RetryAfter > 0)
             decision = decision with { RetryAfter = Math.Max(decision.RetryAfter, wait) };
+        var countsPeer = decision.IsByAddress && request.Client.Visitor is null;
+        if (countsPeer && request.Head.TryGetValue(request.Bytes, "x-forwarded-for"u8, out var clients))
+        {
+            var hash = new HashCode();
+            hash.AddBytes(clients);
+            decision = decision with { ForwardedClient = hash.ToHashCode() };
+        }
+
         if (decision.Then is LimitAction.Tarpit tarpit)
             request.SetDeadline(tarpit.Time);
         LocalResponse response = decision.Then switch

@@ -80,13 +80,15 @@ public sealed class StatusReportTests
     [Fact]
     public void New_process_waits_for_a_success() => Assert.Equal(Outcome.Unconfirmed, OutcomeOfRequests(Evaluate(Healthy)));
 
-    [Fact]
-    public void Check_that_fails_and_passes_again_ends_the_failed_requests()
+    [Theory]
+    [InlineData(502, Outcome.Recovered)]
+    [InlineData(500, Outcome.Unconfirmed)]
+    public void Check_that_fails_and_passes_again_ends_failed_connections_but_not_errors(int status, Outcome outcome)
     {
-        Evaluate(FailingRequests());
+        Evaluate(FailingRequests(status: status));
         Evaluate(Down(Healthy, "h2"));
 
-        Assert.Equal(Outcome.Recovered, OutcomeOfRequests(Evaluate(Healthy)));
+        Assert.Equal(outcome, OutcomeOfRequests(Evaluate(Healthy)));
     }
 
     [Fact]
@@ -239,12 +241,12 @@ public sealed class StatusReportTests
         (all, backend) => all.With(
             new ClusterMessages.HealthReport(node, 1, 1, backend, [new(SampleSites.First, "down", "", "Connection refused", 0, 0)])));
 
-    private ClusterSnapshot FailingRequests()
+    private ClusterSnapshot FailingRequests(int status = 500)
     {
         var problems = Backends.Select(name => new Problem(
             ProblemKind.FailedRequests, $"backend {name}", ProblemSeverity.Bad, name, default)
         {
-            Share = new(100, 500),
+            Share = new(100, status),
         });
         return Healthy.Reporting("h2", report => report with { Problems = ReportedProblems.ToReported([.. problems], []) });
     }

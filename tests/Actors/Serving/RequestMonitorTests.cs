@@ -24,7 +24,7 @@ public sealed class RequestMonitorTests
 
     [Theory]
     [InlineData(1, 0, 0, 100, true)]
-    [InlineData(2, 66, 0, 33, true)]
+    [InlineData(20, 66, 0, 33, true)]
     [InlineData(10, 0, 0, 1, true)]
     [InlineData(30, 95, 0, 5, false)]
     [InlineData(30, 0, 1000, 0, false)]
@@ -62,15 +62,26 @@ public sealed class RequestMonitorTests
     }
 
     [Theory]
-    [InlineData(20, 0, 0, "")]
-    [InlineData(60, 1, 0, "")]
-    [InlineData(60, 0, 1, "")]
-    [InlineData(60, 0, 0, "only-errors")]
-    public void Scanner_causes_at_most_a_warning(int seconds, int ok, int rejected, string kinds)
+    [InlineData(1, 0)]
+    [InlineData(0, 1)]
+    [InlineData(0, 0)]
+    public void Scanner_that_gets_500_causes_only_a_warning(int ok, int rejected)
     {
-        Run(seconds, ok, rejected, scanned: 1000);
+        Run(120, ok, rejected, scanned: 1000);
 
-        Assert.Equal(kinds, string.Join(' ', _problems.Current.Select(problem => problem.Kind.GetName())));
+        Assert.Equal(ProblemKind.OnlyErrors, Assert.Single(_problems.Current).Kind);
+    }
+
+    [Theory]
+    [InlineData(10, 90, true)]
+    [InlineData(60, 40, false)]
+    public void Limit_that_refuses_most_visitors_of_an_untrusted_proxy_is_a_problem(int ok, int proxied, bool isRaised)
+    {
+        Run(10, ok, rejected: proxied, proxied: proxied);
+        Assert.Equal(isRaised, _problems.Current.Any(problem => problem.Text.Contains("trusted-proxies", StringComparison.Ordinal)));
+
+        Run(6, ok);
+        Assert.Empty(_problems.Current);
     }
 
     [Fact]
@@ -133,7 +144,7 @@ public sealed class RequestMonitorTests
 
     private static Dictionary<string, HealthMessages.BackendChanged> Health(bool isEmpty) => new() { ["app"] = new("app", isEmpty, []) };
 
-    private void Run(int seconds, int ok = 0, int rejected = 0, int failed = 0, bool isEmpty = false, int scanned = 0)
+    private void Run(int seconds, int ok = 0, int rejected = 0, int failed = 0, bool isEmpty = false, int scanned = 0, int proxied = 0)
     {
         for (var second = 0; second < seconds; second++)
         {
@@ -143,6 +154,7 @@ public sealed class RequestMonitorTests
                 GoodVisits = _counts.GoodVisits + ok,
                 FailedVisits = _counts.FailedVisits + failed + scanned,
                 OutageVisits = _counts.OutageVisits + failed,
+                ProxiedRefusals = _counts.ProxiedRefusals + proxied,
             };
             var backend = new BackendCounters("app", 0) { Exchanges = _counts };
             DataPlaneCounters read = new([new("www", 0, _refused, _refused, 0, 0)], [backend]);

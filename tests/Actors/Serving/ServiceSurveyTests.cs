@@ -52,6 +52,34 @@ public sealed class ServiceSurveyTests : VirtualTimeTest
     }
 
     [Fact]
+    public void Site_is_down_while_the_crl_of_its_servers_has_expired()
+    {
+        var backends = SampleSites.Settings.Backends.Select(each => each with { Tls = new(null, true, null) { CrlFile = "/crl.pem" } });
+        var settings = SampleSites.Settings with { Backends = [.. backends] };
+        StatusMessages.ReportedProblem expired = new("certificate", "ha.backends.a.tls.crl-file /crl.pem", true, "", 0);
+
+        Assert.Equal(EntryState.Up, Survey(Healthy, settings).State);
+        Assert.Equal(EntryState.Down, Survey(Healthy.Reporting("h2", report => report with { Problems = [expired] }), settings).State);
+    }
+
+    [Fact]
+    public void Frontend_with_several_backends_stays_unconfirmed_until_any_of_them_succeeds()
+    {
+        var settings = SampleSites.Settings with { Sites = [] };
+        settings = settings with { Backends = [.. settings.Backends.Select(backend => backend with { Check = null })] };
+        StatusMessages.ReportedProblem failed = new("failed-requests", "frontend www", true, "", 0);
+        var watch = new RecoveryWatch();
+        watch.OnSnapshot(settings, Healthy.Reporting("h2", report => report with { Problems = [failed] }));
+
+        watch.OnSnapshot(settings, Healthy);
+        Assert.Single(watch.Unconfirmed);
+
+        watch.OnSuccess("b");
+        watch.OnSnapshot(settings, Healthy);
+        Assert.Empty(watch.Unconfirmed);
+    }
+
+    [Fact]
     public void Every_node_counts_without_a_vip() =>
         Assert.Equal(EntryState.Partial, Survey(Healthy.Failing("h1", "a"), SampleSites.Settings with { Vips = [] }).State);
 

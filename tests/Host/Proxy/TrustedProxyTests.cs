@@ -64,6 +64,21 @@ public sealed class TrustedProxyTests : SiteProxyTest
             Assert.Equal(step, step with { Status = await StatusAsync(step.Url, $"X-Forwarded-For: 192.0.2.{step.Visitor}") });
     }
 
+    [Theory]
+    [InlineData("", 20, 19, 19)]
+    [InlineData("", 1, 1, 2)]
+    [InlineData(Trust, 2, 0, 0)]
+    public async Task Proxied_refusals_are_those_of_different_clients_of_an_untrusted_proxy(string trust, int clients, int min, int max)
+    {
+        Configure("\"a.test\" { to = @A, rate-limit = \"1/1m\" }", trust);
+
+        for (var request = 0; request < 20; request++)
+            await StatusAsync("a.test/", $"X-Forwarded-For: 192.0.2.{request % clients}");
+
+        Poll.Until(() => Plane.ReadCounters().Backends.Sum(backend => backend.Exchanges.Visits) == 20, Timeout);
+        Assert.InRange(Plane.ReadCounters().Backends.Sum(backend => backend.Exchanges.ProxiedRefusals), min, max);
+    }
+
     [Fact]
     public async Task Visitor_with_https_is_not_redirected_again_and_passes_the_rules_of_the_TLS_frontend()
     {

@@ -11,7 +11,7 @@ public sealed class VisitCountTests
     [InlineData("/ /a", "/x /y /z /?id=' /x", 0)]
     [InlineData("/ /a", "/a /a /x /a /a", 1)]
     [InlineData("/a /b", "/a /b /a /b /a", 5)]
-    [InlineData("/a /b", "/ / / / /", 5)]
+    [InlineData("/a /b", "/ / / / /", 0)]
     public void Scanner_and_one_broken_url_are_errors_but_no_outage(string working, string failing, int outages)
     {
         using var site = new CacheFixture();
@@ -35,7 +35,25 @@ public sealed class VisitCountTests
             Visit(site, target, status: 500);
 
         var counts = Read(site, requests: 6);
-        Assert.Equal((3, 1, 1), (counts.LostVisits, counts.BrokenPaths, counts.PolledFailures));
+        Assert.Equal((3, 1, 2), (counts.LostVisits, counts.BrokenPaths, counts.NewFailures));
+    }
+
+    [Theory]
+    [InlineData("/users/17/cart", "/users/18/cart", 1)]
+    [InlineData("/users/0f8fad5b-d9cb-469f-a165-70867728950e", "/users/7c9e6679-7425-40de-944b-e07fc1f90ae7", 1)]
+    [InlineData("/users/17", "/orders/17", 0)]
+    [InlineData("/v1", "/v2", 0)]
+    [InlineData("/", "/17", 0)]
+    public void Path_has_worked_whatever_its_ids(string working, string failing, int lost)
+    {
+        using var site = new CacheFixture();
+
+        Visit(site, working, status: 200);
+        Visit(site, failing, status: 500);
+        Visit(site, "/missing", status: 404);
+
+        var counts = Read(site, requests: 3);
+        Assert.Equal((lost, 1), (counts.LostVisits, counts.NotFoundVisits));
     }
 
     [Fact]

@@ -42,6 +42,10 @@ public sealed record IncidentSpan(string Names, long Start, long End)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long UnknownUntil { get; init; }
 
+    /// <summary>Null unless it has failed in another way than the incident's cause says.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Cause { get; init; }
+
     /// <inheritdoc cref="Incident.Returns"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Returns { get; init; }
@@ -114,6 +118,7 @@ public sealed record Incident(IncidentKind Kind, string Key, string Node, long S
         foreach (var same in single.GroupBy(span => span with { Names = "" }, span => span.Names))
         {
             room -= same.Key is { AwaitsSuccess: false, UnknownUntil: 0, Returns: 0 } ? BytesPerSpan : BytesPerLongSpan;
+            room -= 2 * (same.Key.Cause?.Length ?? 0);
             if (same.TakeWhile(name => (room -= name.Length + 1) > 0).ToList() is [_, ..] names)
                 spans.Add(same.Key with { Names = string.Join(' ', names) });
         }

@@ -7,6 +7,7 @@ using HaActors.Actors.Model;
 using HaActors.Actors.Replication;
 using HaActors.Actors.Traffic.Top;
 using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Traffic.Failures;
 
@@ -67,6 +68,11 @@ internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
 
     protected override void OnSnapshot(ClusterSnapshot snapshot) => _snapshot = snapshot;
 
+    // Neither a rule's own response nor a client that has left.
+    private static bool IsFromServer(FailureKind kind) =>
+        kind is { IsDenied: false, IsPhpMessage: false, Status: >= 500 or (> 0 and < 400) }
+        && (kind.Server.Length > 0 || kind.Outcome is not (SessionOutcome.ClientClosed or SessionOutcome.ServerClosed));
+
     private void CollectRankings(TopMessages.GetRanking query)
     {
         var nodes = new Dictionary<string, ICanTell> { [_context.Node] = Self };
@@ -107,6 +113,8 @@ internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
         {
             if (!failures.IsEmpty)
                 Publish([.. failures.Select(_table.Add).Reverse().DistinctBy(group => group.Key)]);
+            if (failures.RemoveAll(failure => !IsFromServer(failure.Kind)) is { IsEmpty: false } failed)
+                Context.Parent.Tell(new DiagnosisMessages.RequestsFailed(failed));
             foreach (var line in _phpMessages.GetLines(failures))
                 Log.Warning("{0}", line);
             collected.SetResult();

@@ -32,8 +32,8 @@ internal sealed record AlertView(IReadOnlyList<Finding> Causes, List<string> Sen
     /// <summary>The source of this view, or null.</summary>
     public StatusReport? Status { get; init; }
 
-    /// <summary>The sites that have a monitor, with <see cref="MonitorView.PassedAt"/>.</summary>
-    public Dictionary<string, long> Monitored { get; init; } = [];
+    /// <summary>When each site last passed its monitor or served a request, in Unix milliseconds; 0 for never.</summary>
+    public Dictionary<string, long> WorkedAt { get; init; } = [];
 
     public static AlertView From(StatusReport status)
     {
@@ -54,11 +54,11 @@ internal sealed record AlertView(IReadOnlyList<Finding> Causes, List<string> Sen
             .Where(cause => cause.Problem != ProblemKind.Alerts || !cause.Nodes.Contains(node));
         return new AlertView([.. causes], senders, status.OutcomeOf)
         {
-            Unserved = [.. status.Entries.Where(entry => !entry.IsServed || entry.IsUnconfirmed).Select(entry => entry.Name)],
+            Unserved = [.. status.Entries.Where(entry => !entry.IsServed).Select(entry => entry.Name)],
             Services = [.. status.Entries.Where(entry => entry.Kind == EntryKind.Service).Select(entry => entry.Name)],
             Status = status,
-            Monitored = status.Entries.Where(each => each.Monitor is not null)
-                .ToDictionary(each => each.Name, each => each.Monitor!.PassedAt),
+            WorkedAt = status.Entries.Where(each => each.Kind == EntryKind.Site)
+                .ToDictionary(each => each.Name, each => each.Monitor?.PassedAt ?? each.Backends.Max(backend => backend.SucceededAt)),
             Errors = CountErrors(status),
             HasBetterWitness = missesOwners || (impaired.Contains(node) && !impaired.IsSupersetOf(senders)),
             CutOffFrom = isCutOff ? [.. seen.Nodes.Select(row => row.Name).Where(name => name != node)] : [],

@@ -27,6 +27,7 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
     private readonly ClientFailures _failures = new();
     private readonly SpanRecorder _spans = new();
     private readonly NewVips _newVips = new();
+    private readonly ClockSteps _steps = new(table);
     private Dictionary<(IncidentKind Kind, string Key), Sighting> _seen = [];
     private StatusReport _status = null!;
     private AlertView _view = null!;
@@ -40,6 +41,8 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
     {
         _status = status;
         _view = view;
+        if (_steps.Take() is not 0 and var step)
+            CloseBeforeStep(table.Now - step);
         _now = table.Now;
         IsWaiting = true;
         if (view.HasBetterWitness || view.CutOffFrom.Count > 0)
@@ -75,6 +78,15 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
 
     private static (IncidentKind Kind, string Key) KeyOf(Finding cause) =>
         (cause.Level == StatusLevel.Bad ? IncidentKind.Outage : IncidentKind.Warning, cause.Key);
+
+    // A cause that lasts begins a new incident, so that no duration includes the step.
+    private void CloseBeforeStep(long end)
+    {
+        table.Write(table.Read().Where(entry => entry is { Kind: IncidentKind.Outage or IncidentKind.Warning, IsOpen: true })
+            .Where(entry => entry.Node == node).Select(entry => Close(entry, Math.Max(end, entry.Start + 1))));
+        _seen.Clear();
+        _mayBeginAt = 0;
+    }
 
     // No operator has to act, but the clients are not served.
     private IEnumerable<Finding> FindClosedEntries()
@@ -118,7 +130,8 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
         var (kind, key) = KeyOf(seen.Cause);
         var recent = earlier.Where(entry => seen.Start - entry.End < SpanRecorder.SeriesMilliseconds).OrderBy(entry => entry.End).ToList();
         var isSeries = recent.Sum(entry => 1 + entry.Returns) >= CauseHistory.SeriesLength;
-        var entry = isSeries && seen.Start - recent[^1].End < SpanRecorder.ReturnMilliseconds
+        var returns = isSeries && seen.Start - recent[^1].End < SpanRecorder.ReturnMilliseconds;
+        var entry = returns && seen.Cause.IsDescribedBy(recent[^1].Cause)
             ? recent[^1] with { Returns = recent[^1].Returns + 1, End = 0, IsOpen = true }
             : new Incident(kind, key, node, Math.Max(seen.Start, recent.LastOrDefault()?.End ?? 0), "") { IsOpen = true };
         var evidence = new OutageEvidence(_status, key, seen.Cause);
@@ -131,9 +144,11 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
     }
 
     /// <summary>Either this node's clock is wrong or that of the entry was, so its spans must stay.</summary>
-    private static Incident CloseAtLastKnownTime(Incident entry)
+    private static Incident CloseAtLastKnownTime(Incident entry) =>
+        Close(entry, entry.Spans.Select(span => Math.Max(span.Start, span.End)).Append(entry.Start).Max() + 1);
+
+    private static Incident Close(Incident entry, long end)
     {
-        var end = entry.Spans.Select(span => Math.Max(span.Start, span.End)).Append(entry.Start).Max() + 1;
         var spans = entry.Spans.Select(span => span with { End = span.End == 0 ? end : span.End, AwaitsSuccess = false });
         return entry with { IsOpen = false, End = end, Spans = [.. spans], Probed = [] };
     }
@@ -183,7 +198,7 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
                      where backend.Entries.Any(affected.Contains)
                      select backend.Name;
         // The first text has the cause. A later one may only describe the repair.
-        if (entry.Cause.Length == 0 || hasSpread)
+        if (entry.Cause.Length == 0 || (hasSpread && cause.IsDescribedBy(entry.Cause)))
             entry = entry with { Cause = PrintableText.Truncate(cause.Text, MaxCauseLength), Layout = cause.MeasureText() };
         return entry with
         {

@@ -18,11 +18,17 @@ internal sealed class IncidentRows(IncidentHistory history, string name)
     public List<IncidentRow> List(long since, int maxRows = int.MaxValue)
     {
         var named = name.Length == 0
-            ? history.Incidents
-            : history.Incidents.Where(each => IsNamed(each) || ConcernsAll(each)).SelectMany(SelectOwnPeriods).OrderBy(each => each.Start)
-                .ToList();
-        return [.. HostIncidents.Combine(named.Where(incident => history.EndOf(incident) >= since)).TakeLast(maxRows).Select(ToRow)];
+            ? history.Incidents.SelectMany(SplitByCause)
+            : history.Incidents.SelectMany(SplitByCause).Where(each => IsNamed(each) || ConcernsAll(each)).SelectMany(SelectOwnPeriods);
+        var listed = named.Where(incident => history.EndOf(incident) >= since).OrderBy(incident => incident.Start);
+        return [.. HostIncidents.Combine(listed).TakeLast(maxRows).Select(ToRow)];
     }
+
+    private static IEnumerable<Incident> SplitByCause(Incident incident) => incident.Spans.All(span => span.Cause is null)
+        ? [incident]
+        : incident.Spans.GroupBy(span => span.Cause).Select(same => IncidentHistory.FitToSpans(same.Key is null
+            ? incident with { Spans = [.. same] }
+            : incident with { Spans = [.. same], Cause = same.Key, Layout = CauseLayout.Whole, Returns = 0 }));
 
     private static bool ConcernsAll(Incident incident) =>
         incident is { IsTruncated: true } or { Kind: IncidentKind.Offline or IncidentKind.Crash or IncidentKind.Edit, Spans: [] };

@@ -114,8 +114,8 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
             var open = OpenEntryOf(key);
             history.Update(causes.GetValueOrDefault(key) ?? FindRenamedCause(open), open, _failures, _now, Delay);
 
-            // A monitored site has its own recovery, and must not return to the alert with the next message.
-            history.Unavailable.RemoveWhere(_view.Monitored.ContainsKey);
+            // A site has its own recovery, and must not return to the alert with the next message.
+            history.Unavailable.RemoveWhere(_view.WorkedAt.ContainsKey);
             if (!current.Contains(key) && _now - history.LastSeen > Window)
                 _histories.Remove(key);
         }
@@ -188,13 +188,12 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
         if (history.HasLapsed)
             return new(Describe(cause, StartOf(history.Since)), levelAge, wait);
 
-        // The sites of one server notice its failure one after the other, which must not cause a message each.
-        // Only the promised message of a monitored site, and a target's first message, do not wait.
+        // Further sites get one message per delay, so that no neighbour holds them back. Other frontends wait for longer.
         if (history.SpreadSince is { } spread)
         {
             var wider = Describe(cause, open.Since).WithSites(history.Unavailable.Union(cause.Unavailable).Union(open.ListSites()));
-            var addsMonitored = cause.Unavailable.Except(open.ListSites()).Any(_view.Monitored.ContainsKey);
-            if (addsMonitored || _audience.AddsTarget(wider, open) || AgeOf(open.Stamp) >= CauseHistory.SlowDelays * Delay + _stagger)
+            var addsSite = cause.Unavailable.Except(open.ListSites()).Any(_view.WorkedAt.ContainsKey);
+            if (addsSite || _audience.AddsTarget(wider, open) || AgeOf(open.Stamp) >= CauseHistory.SlowDelays * Delay + _stagger)
                 return new(wider, _now - spread, Delay);
         }
 

@@ -1,6 +1,7 @@
 using HaActors.Actors.Findings;
 using HaActors.Actors.Model.Alerts;
 using HaActors.Host.Admin.History;
+using HaActors.Net.Status;
 
 namespace HaActors.Host.Admin.Alerts;
 
@@ -28,6 +29,7 @@ internal sealed class Silences(IEnumerable<AlertEntry> entries, long now)
         var effects = cause.Effects.Where(effect => !isBad || effect.Impact == Impact.Unavailable);
         var names = effects.SelectMany(effect => IsSilenced(effect.Title) ? [effect.Title] : effect.Entries);
         return CoversKey(cause.Key) || CoversKey(SiteAlertKey.CauseOf(cause.Key)) || CoversKey(DegradedSites.CauseOf(cause.Key))
+            || (cause.Problem == ProblemKind.OnlyErrors && cause.Titles.Any(address => CoversKey($"server {address}")))
             || CoversAll(names) || (!isBad && CoversAll(cause.Nodes));
     }
 

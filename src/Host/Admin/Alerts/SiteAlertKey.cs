@@ -1,7 +1,7 @@
 namespace HaActors.Host.Admin.Alerts;
 
 /// <summary>
-/// The keys of the alerts that monitored sites have beside that of their servers, as in <c>site shop.example.com on server app:80</c>.
+/// The keys of the alerts that sites have beside that of their servers, as in <c>site shop.example.com on server app:80</c>.
 /// </summary>
 internal static class SiteAlertKey
 {

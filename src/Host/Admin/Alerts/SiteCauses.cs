@@ -5,8 +5,8 @@ using HaActors.Actors.Model.Alerts;
 namespace HaActors.Host.Admin.Alerts;
 
 /// <summary>
-/// Gives the outage of a monitored site a cause of its own if a neighbour on its servers already has an alert or a silence. The monitor
-/// must have passed since the neighbour's failure. Otherwise the servers have failed as a whole, which stays one cause.
+/// Gives the outage of a site a cause of its own if a neighbour on its servers already has an alert or a silence. The site
+/// must have worked since the neighbour's failure. Otherwise the servers have failed as a whole, which stays one cause.
 /// </summary>
 internal sealed class SiteCauses
 {
@@ -64,7 +64,7 @@ internal sealed class SiteCauses
     {
         if (cause.Open.FindAll(entry => Lists(entry, site)) is [_, ..] listing)
             return listing.ConvertAll(entry => entry.Key);
-        if (!cause.View.Monitored.TryGetValue(site, out var passedAt))
+        if (!cause.View.WorkedAt.TryGetValue(site, out var passedAt))
             return [cause.Key];
         if (cause.Silences.CoversSite(site))
             return cause.Main is null ? [cause.Key] : [];

@@ -6,8 +6,8 @@ using HaActors.Net.Common;
 namespace HaActors.Host.Admin.Alerts;
 
 /// <summary>
-/// Reports the recovery of monitored sites whose alert stays open for their neighbours, and removes them from it. Every node has the same
-/// results of the monitors, so any may do that. Times count from the start of the <see cref="IncidentTracker"/>.
+/// Reports the recovery of sites whose alert stays open for their neighbours, and removes them from it. Every node has the same
+/// results, so any may do that. Times count from the start of the <see cref="IncidentTracker"/>.
 /// </summary>
 internal sealed class SiteRecoveries
 {
@@ -60,7 +60,7 @@ internal sealed class SiteRecoveries
     // A site whose own pages still cause a warning gets the message that the alert is no longer critical.
     private static IEnumerable<string> ListServed(AlertView view, AlertEntry entry)
     {
-        var sites = entry.ListSites().Where(site => view.Monitored.ContainsKey(site) && !view.Unserved.Contains(site));
+        var sites = entry.ListSites().Where(site => view.WorkedAt.ContainsKey(site) && !view.Unserved.Contains(site));
         return CauseOf(view, entry) switch
         {
             null => sites,

@@ -41,15 +41,22 @@ internal sealed class SpanRecorder
             var isMeasured = evidence.Measured.Contains(name);
             var period = isMeasured ? evidence.Downtimes[name] : new Downtime(start, 0);
             var isRecorded = period.End > 0 && earlier[name].Any(span => span.End >= period.End);
+            var isNewCause = entry.Cause.Length == 0 && others.MaxBy(other => other.End) is { } previous
+                && evidence.FindOtherCause(name, previous.Cause) is not null;
+            var next = new IncidentSpan(name, Math.Min(period.Start, _now), 0)
+            {
+                AwaitsSuccess = isMeasured,
+                Cause = evidence.FindOtherCause(name, entry.Cause),
+            };
             if (!isRecorded)
-                Add(spans, new(name, Math.Min(period.Start, _now), 0) { AwaitsSuccess = isMeasured }, earlier[name], period.IsMonitored);
+                Add(spans, next, earlier[name], isSeparate: period.IsMonitored || next.Cause is not null || isNewCause);
         }
 
         IsWaiting = true;
         return spans;
     }
 
-    private static void Add(List<IncidentSpan> spans, IncidentSpan next, IEnumerable<IncidentSpan> earlier, bool isMonitored)
+    private static void Add(List<IncidentSpan> spans, IncidentSpan next, IEnumerable<IncidentSpan> earlier, bool isSeparate)
     {
         var recent = earlier.Where(span => next.Start - span.End < SeriesMilliseconds).OrderBy(span => span.End).ToList();
         if (recent is not [.., var last])
@@ -59,9 +66,10 @@ internal sealed class SpanRecorder
         }
 
         var count = Period.Merge(recent.Select(span => new Period(span.Start, span.End))).Count + recent.Sum(span => span.Returns);
-        var returns = !isMonitored && count >= CauseHistory.SeriesLength && next.Start - last.End is > 0 and < ReturnMilliseconds;
+        var returns = !isSeparate && last.Cause is null && count >= CauseHistory.SeriesLength
+            && next.Start - last.End is > 0 and < ReturnMilliseconds;
         if ((returns || next.Start <= last.End) && spans.Remove(last))
-            spans.Add(next with { Start = last.Start, Returns = last.Returns + (returns ? 1 : 0) });
+            spans.Add(next with { Start = last.Start, Cause = last.Cause, Returns = last.Returns + (returns ? 1 : 0) });
         else
             spans.Add(next with { Start = returns ? last.End : Math.Max(next.Start, last.End), Returns = returns ? 1 : 0 });
     }

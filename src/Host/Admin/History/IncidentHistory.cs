@@ -50,7 +50,7 @@ internal sealed class IncidentHistory
     public long StartOf(string name) => Math.Max(Start, _firstSeen[name].DefaultIfEmpty().Min());
 
     /// <summary>An outage lasts for as long as any of its sites, although its finding may begin and end later.</summary>
-    private static Incident FitToSpans(Incident incident)
+    public static Incident FitToSpans(Incident incident)
     {
         if (incident is not { Kind: IncidentKind.Outage, IsTruncated: false, Spans: [_, ..] spans })
             return incident;
@@ -102,7 +102,7 @@ internal sealed class IncidentHistory
 
     private bool IsSame(Incident last, Incident next) => next.Kind == IncidentKind.Edit
         ? next.Start - last.Start < SameEditMilliseconds && !last.Nodes.Contains(next.Node)
-        : next.Start <= EndOf(last);
+        : next.Start < EndOf(last) || (next.Start == EndOf(last) && (last.IsOpen || next.Cause == last.Cause));
 
     private IEnumerable<Incident> FindGaps(List<Incident> runs)
     {

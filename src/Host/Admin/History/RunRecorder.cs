@@ -12,10 +12,11 @@ internal sealed class RunRecorder(string node, IncidentTable table, bool isUpgra
     /// <summary>How often an idle node stores its run.</summary>
     public const long SaveMilliseconds = 600_000;
 
-    /// <summary>After a longer pause between two calls, the machine was suspended or its clock was set.</summary>
+    /// <summary>After a longer pause between two calls, the machine was suspended.</summary>
     public const long MaxPauseMilliseconds = 30_000;
 
     private readonly Lock _lock = new();
+    private readonly ClockSteps _steps = new(table);
     private Incident? _run;
     private long _savedAt;
     private bool _hasStarted;
@@ -27,6 +28,7 @@ internal sealed class RunRecorder(string node, IncidentTable table, bool isUpgra
         {
             if (_isStopping)
                 return;
+            FollowClock();
             var now = table.Now;
             if (!_hasStarted)
                 ReviewLastRun(now);
@@ -47,6 +49,7 @@ internal sealed class RunRecorder(string node, IncidentTable table, bool isUpgra
     {
         lock (_lock)
         {
+            FollowClock();
             if (_run is { IsOpen: true } && table.Now - _run.End is > 0 and <= MaxPauseMilliseconds)
                 _run = _run with { End = table.Now };
             Close();
@@ -72,6 +75,27 @@ internal sealed class RunRecorder(string node, IncidentTable table, bool isUpgra
             Close();
             _run = null;
         }
+    }
+
+    /// <summary>Continues the run across a step of the clock, which is no time without service.</summary>
+    private void FollowClock()
+    {
+        var step = _steps.Take();
+        if (step == 0 || _run is not { IsOpen: true } run)
+            return;
+
+        // A start that follows the earlier runs may have had the right time. Moving it forward would invent a gap.
+        var earlier = table.Read()
+            .Where(each => each is { Kind: IncidentKind.Run, End: > 0 } && each.Node == node && each.Start != run.Start).ToList();
+        if (step > 0 && earlier.Count > 0 && earlier.TrueForAll(each => each.End <= run.Start))
+        {
+            Save(run with { End = run.End + step });
+            return;
+        }
+
+        // An entry cannot be deleted, but the history skips one that ends at 0.
+        table.Write(run with { End = 0, IsOpen = false });
+        Save(run with { Start = Math.Max(1, run.Start + step), End = run.End + step });
     }
 
     private void Close()

@@ -29,7 +29,7 @@ internal static class ServiceStates
         foreach (var backend in settings.Backends)
         {
             var needsNoServer = !backend.NeedsServers && (backend.Http.Folder is not null || map.SiteOf(backend.Name) is not null);
-            // Visitors count here although they only warn, because a change may break other pages than that of the monitor.
+            // Visitors count here even if they only warn, because a change may break only some pages, or not that of the monitor.
             var fails = faults.Exists(fault => fault.Backend == backend.Name) || service.FailingVisits.Contains(backend.Name);
             states[KeyOf(map, backend.Name)] = fails
                 ? ServiceState.Down

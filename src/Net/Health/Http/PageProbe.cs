@@ -22,7 +22,7 @@ internal sealed class PageProbe(CheckSettings check, PageProbeSettings page, Pro
             if (status >= 500)
                 return result with { Code = ProbeCode.L7STS, Detail = $"status {status}" };
             if (visited.Count > MaxRedirects || Follow(request, location) is not { } next || !visited.Add(next.Host + next.Uri))
-                return result;
+                return status > 0 ? result with { Page = result.Page ?? new(status) } : result;
             request = next;
         }
     }

@@ -52,19 +52,23 @@ internal static class ExchangeCounter
     public const int GoodPages = Visits + 6;
     public const int HomeResponses = Visits + 7;
     public const int HomeFailures = Visits + 8;
-    public const int RepeatedFailures = Visits + 9;
+    public const int RegressedVisits = Visits + 9;
     public const int AbandonedVisits = Visits + 10;
     public const int WaitingVisits = Visits + 11;
     public const int LostVisits = Visits + 12;
     public const int BrokenPaths = Visits + 13;
-    public const int PolledFailures = Visits + 14;
+    public const int NotFoundVisits = Visits + 14;
     public const int QueueTimeouts = Visits + 15;
     public const int NewFailures = Visits + 16;
     public const int PromptWaitingVisits = Visits + 17;
     public const int AwaitedVisits = Visits + 18;
     public const int AwaitedMilliseconds = Visits + 19;
     public const int SlowVisits = Visits + 20;
-    public const int Count = Visits + 21;
+    public const int ProxiedRefusals = Visits + 21;
+
+    /// <summary>The hash of a client that <see cref="ProxiedRefusals"/> has counted lately.</summary>
+    public const int RefusedClient = Visits + 22;
+    public const int Count = Visits + 23;
 
     public const int StatusRange = 1000;
 

@@ -66,7 +66,7 @@ public sealed record ExchangeCounters
     [Counter(CounterKind.Total, Cell = ExchangeCounter.FailedVisits)]
     public long FailedVisits { get; init; }
 
-    /// <summary>The failed visits that neither a scanner nor one broken URL explains.</summary>
+    /// <summary>The failed visits that reached no server, or whose URL has worked and is not the one that failed last.</summary>
     [Counter(CounterKind.Total, Cell = ExchangeCounter.OutageVisits)]
     public long OutageVisits { get; init; }
 
@@ -78,13 +78,13 @@ public sealed record ExchangeCounters
     [Counter(CounterKind.Total, Cell = ExchangeCounter.HomeResponses)]
     public long HomeResponses { get; init; }
 
-    /// <summary>Those of <see cref="OutageVisits"/> that count only because they were for the home page.</summary>
+    /// <summary>The failures of the home page that are not among <see cref="OutageVisits"/>.</summary>
     [Counter(CounterKind.Total, Cell = ExchangeCounter.HomeFailures)]
     public long HomeFailures { get; init; }
 
-    /// <summary>The further failures of a single URL that has worked before.</summary>
-    [Counter(CounterKind.Total, Cell = ExchangeCounter.RepeatedFailures)]
-    public long RepeatedFailures { get; init; }
+    /// <summary>The failed visits that reached no server, or whose URL has worked.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.RegressedVisits)]
+    public long RegressedVisits { get; init; }
 
     /// <summary>Visits whose client waited for a server, and left without a response.</summary>
     [Counter(CounterKind.Total, Cell = ExchangeCounter.AbandonedVisits)]
@@ -98,11 +98,11 @@ public sealed record ExchangeCounters
     [Counter(CounterKind.Total, Cell = ExchangeCounter.BrokenPaths)]
     public long BrokenPaths { get; init; }
 
-    /// <summary>The further failures of a path that has never worked.</summary>
-    [Counter(CounterKind.Total, Cell = ExchangeCounter.PolledFailures)]
-    public long PolledFailures { get; init; }
+    /// <summary>Visits with status 404.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.NotFoundVisits)]
+    public long NotFoundVisits { get; init; }
 
-    /// <summary>The failed and lost visits whose URL was not failing already.</summary>
+    /// <summary>The failed and lost visits whose path was not failing already.</summary>
     [Counter(CounterKind.Total, Cell = ExchangeCounter.NewFailures)]
     public long NewFailures { get; init; }
 
@@ -113,6 +113,10 @@ public sealed record ExchangeCounters
     /// <summary>The sum of the times that <see cref="AwaitedVisits"/> had left for that.</summary>
     [Counter(CounterKind.Total, Cell = ExchangeCounter.AwaitedMilliseconds)]
     public long AwaitedMilliseconds { get; init; }
+
+    /// <summary>Visits of different clients behind an untrusted proxy that a limit on addresses has refused.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.ProxiedRefusals)]
+    public long ProxiedRefusals { get; init; }
 
     /// <summary>Abandoned visits for which a response below 400 has then arrived, within 10 s of their start.</summary>
     [Counter(CounterKind.Total, Cell = ExchangeCounter.SlowVisits)]

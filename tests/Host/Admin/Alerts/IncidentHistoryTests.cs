@@ -242,6 +242,43 @@ public sealed class IncidentHistoryTests
     }
 
     [Theory]
+    [InlineData(2, false)]
+    [InlineData(-2, false)]
+    [InlineData(2, true)]
+    [InlineData(-2, true)]
+    public void Step_of_the_clock_is_no_time_offline(int hours, bool hasRunBefore)
+    {
+        if (hasRunBefore)
+        {
+            Run(200);
+            _runs.End();
+            Start();
+        }
+
+        Run(1);
+        _clock.Start += TimeSpan.FromHours(hours);
+        Run(1);
+
+        Assert.Equal("", List(""));
+    }
+
+    [Fact]
+    public void Start_with_a_slow_clock_keeps_the_real_time_offline()
+    {
+        Run(200);
+        _runs.End();
+        _clock.AdvanceSeconds(600);
+        _clock.Start -= TimeSpan.FromHours(2);
+        Start();
+        Run(1);
+
+        _clock.Start += TimeSpan.FromHours(2);
+        Run(1);
+
+        Assert.Equal("offline 10m 0s", List(""));
+    }
+
+    [Theory]
     [InlineData(365)]
     [InlineData(-365)]
     public void Start_with_a_wrong_clock_erases_and_invents_nothing(int days)

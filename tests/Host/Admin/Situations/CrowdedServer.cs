@@ -84,7 +84,7 @@ internal sealed class CrowdedServer : IProbeFactory
             var counters = sites.Select(site =>
                 new BackendCounters(site.Value, 0) { Exchanges = _counters[site.Key].Read([.. waiting[site.Key]]) });
             Node.Add(new([], [.. counters]), [health]);
-            foreach (var entry in Node.Status.Entries.Where(entry => entry.State != EntryState.Up))
+            foreach (var entry in Node.Status.Entries.Where(entry => entry.State > EntryState.Degraded))
                 DownAfter.TryAdd(entry.Name, Now - FaultAt);
         }
 
@@ -114,7 +114,8 @@ internal sealed class CrowdedServer : IProbeFactory
 
     private bool TryEnd(Request request)
     {
-        var status = request.Site.Respond(request.Url, request.SentAt, Now, Now >= FaultAt && Now < FaultAt + FaultSeconds);
+        var isFaulty = Now >= FaultAt + request.Site.FaultDelay && Now < FaultAt + FaultSeconds;
+        var status = request.Site.Respond(request.Url, request.SentAt, Now, isFaulty);
         if (request.Probe is { } probe)
         {
             probe.Respond(status, Now, status == 302 ? CrowdedSite.LoginUrl : null);

@@ -26,8 +26,13 @@ internal sealed record CrowdedSite(string Name, int Period = 0, int Patience = 1
     /// <summary>True if the home page redirects to the login page.</summary>
     public bool Redirects { get; init; }
 
-    /// <summary>True if a bot requests a URL every 5 s that always fails.</summary>
+    /// <summary>True if a bot requests a URL that always fails.</summary>
     public bool HasBrokenUrl { get; init; }
+
+    public int BotPeriod { get; init; } = 5;
+
+    /// <summary>How much later than the others its fault begins.</summary>
+    public int FaultDelay { get; init; }
 
     public CrowdPolls Polls { get; init; }
 
@@ -38,7 +43,7 @@ internal sealed record CrowdedSite(string Name, int Period = 0, int Patience = 1
     {
         if (Period > 0 && (now + phase) % Period == 0)
             yield return Redirects ? LoginUrl : "/";
-        if (HasBrokenUrl && (now + phase) % 5 == 0)
+        if (HasBrokenUrl && (now + phase) % BotPeriod == 0)
             yield return BrokenUrl;
         if (Polls != CrowdPolls.None && (now == 1 || now % PollSeconds == 2))
             yield return PollUrl;

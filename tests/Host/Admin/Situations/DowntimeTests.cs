@@ -32,7 +32,37 @@ public sealed class DowntimeTests
 
         node.Run(mixedSeconds, "/api?good /api?bad").Run(30, "/api?bad").Run(20, "/api?good");
 
-        Assert.InRange(Assert.Single(node.Incidents).Seconds, 28, 33);
+        Assert.InRange(Assert.Single(node.Incidents, row => row.Kind == "outage").Seconds, 28, 33);
+    });
+
+    [Theory]
+    [InlineData(0, 5)]
+    [InlineData(0, 40)]
+    [InlineData(3, 5)]
+    [InlineData(3, 40)]
+    public Task Outages_with_different_causes_keep_their_own(int earlierStops, int pause) => Task.Run(() =>
+    {
+        var node = new VirtualNode(1).Run(6, "/");
+        node.Do(_ => node.Stop().Run(30, "/").Start().Run(pause, "/"), earlierStops + 1);
+
+        node.Respond(500).Run(20, "/").Respond(200).Run(60, "/");
+
+        foreach (var rows in new[] { node.Incidents, node.Pipeline.ListIncidents("") })
+        {
+            Assert.All(rows.Where(row => row.Kind == "outage").SkipLast(1), row => Assert.Contains("Connection refused", row.Cause));
+            Assert.Contains("status 500", rows[^1].Cause);
+            Assert.InRange(rows[^1].Seconds, 15, 25);
+        }
+    });
+
+    [Theory]
+    [InlineData(7200)]
+    [InlineData(-7200)]
+    public Task Step_of_the_clock_does_not_lengthen_an_outage(int step) => Task.Run(() =>
+    {
+        var node = new VirtualNode(1).Run(6, "/").Stop().Run(30, "/").StepClock(step).Run(30, "/").Start().Run(60, "/");
+
+        Assert.InRange(node.Incidents.Sum(row => row.Seconds), 20, 70);
     });
 
     [Fact]

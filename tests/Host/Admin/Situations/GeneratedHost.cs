@@ -90,8 +90,8 @@ internal sealed class GeneratedHost : IProbeFactory
 
     private BackendCounters Read(GeneratedSite site)
     {
-        var waiting = _queue.Count(request => request is { Probe: null, EndedAt: null } && ReferenceEquals(request.Site, site));
-        return new(site.Name, 0) { Exchanges = _counters[site.Name].Read(waiting) };
+        var waiting = _queue.Where(request => request is { Probe: null, EndedAt: null } && ReferenceEquals(request.Site, site));
+        return new(site.Name, 0) { Exchanges = _counters[site.Name].Read([.. waiting.Select(request => request.Url)]) };
     }
 
     private void Restart()

@@ -1,4 +1,3 @@
-using HaActors.Actors.Model;
 using HaActors.Host.Admin.Rollout;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Tests.Shared;
@@ -22,7 +21,7 @@ public sealed class MonitorTests
     public Task Failing_visitors_only_warn_but_still_stop_a_rollout() => Task.Run(() =>
     {
         var node = Create(1).Respond(path => path == "/check" ? 200 : 500).Run(60, "/").Was(Warning, 50).Sent("WARNING");
-        var failing = node.Pipeline.Monitor.ListFailingVisits(ServiceMap.Of(node.Pipeline.Settings));
+        var failing = node.Pipeline.Monitor.ListFailingVisits();
 
         var states = ServiceStates.Compute(node.Pipeline.Settings, node.Status.Observations.Service with { FailingVisits = failing });
 

@@ -89,7 +89,7 @@ internal sealed class MonitoredPair
             Node.Cluster = members.Reporting(OwnerAt(Now), report => report with { Owned = [new("main", since, "")] })
                 .Reporting("h2", report => report with { Problems = ReportedProblems.ToReported(_secondProblems.Current, []) });
             Node.Add(Visit("h1"), _health);
-            Unserved.Add([.. Node.Status.Entries.Where(entry => entry.State != EntryState.Up).Select(entry => entry.Name)]);
+            Unserved.Add([.. Node.Status.Entries.Where(entry => entry.State > EntryState.Degraded).Select(entry => entry.Name)]);
         }
     }
 

@@ -56,10 +56,20 @@ public sealed class SituationTests
         ["502 for 3 s on a quiet site"] = new(Silent, node => node.Respond(502).Run(1, Panels).Run(2).Respond(200).Run(6).Was(Good)),
         ["502 for a moment that no probe sees"] = new(Silent, node => node.Respond(Failing("/api")).Run(1, Panels).Run(6).Was(Good)),
         ["one 502"] = new(Silent, node => node.Respond(502).Run(1, "/").Respond(200).Run(60).Do(NeverBad)),
-        ["scanner"] = new(Silent, node => node.Respond(Failing("/x")).Run(300, "/ /x1 /x2 /x3 /x4").Was(Good, 300)),
+        ["scanner gets 404"] = new(Silent, node => node.Respond(Missing("/x")).Run(300, "/x1 /x2 /x3 /x4").Was(Good, 300)),
+        ["scanner gets 500"] = new(Warned, node => node.Respond(Failing("/x")).Run(300, "/ /x1 /x2 /x3 /x4").Do(NeverBad).Run(9, "/")),
         ["six bot POSTs get 500"] = new(Silent, node => node.Respond(Failing("/x")).Run(60, "/xmlrpc", 10).Run(400).Was(Good, 460)),
-        ["one broken URL is polled"] = new(Silent, node => node
-            .Respond(Failing("/feed")).Do(_ => node.Run(120, "/feed", 5).Run(1, "/"), 4).Was(Good, 480)),
+        ["one broken URL is polled"] = new(Warned, node => node
+            .Respond(Failing("/feed")).Do(_ => node.Run(120, "/feed", 5).Run(1, "/"), 4).Do(NeverBad)),
+        ["every page gives 404"] = new(Paged, node => node
+            .Respond(404).Run(60, "/api/1").Was(Bad, 45).Sent("status 404").Reload().Run(60).Was(Warning).Respond(200)),
+        ["404 on an API whose home page has never worked"] = new(Silent, node => node
+            .Respond(404).Run(300, "/ /x").Was(Good, 300), Known: Panels),
+        ["home page is removed while other pages work"] = new(Silent, node => node
+            .Respond(path => path.StartsWith("/api", StringComparison.Ordinal) ? 200 : 404).Run(300, "/ /x /api/1").Was(Good, 300)),
+        ["API is broken from the start"] = new("WARNING CRITICAL RESOLVED RESOLVED", node => node
+            .Respond(path => path == "/" ? 404 : 500).Run(100, "/api/1 /api/2").Was(Bad, 30).Respond(200).Run(1, Panels), Known: ""),
+        ["all requests fail for 20 s"] = new(Silent, node => node.Respond(Failing("/api")).Run(20, Panels).Respond(200).Run(5, Panels)),
         ["long polls are abandoned"] = new(Silent, node => node
             .Respond(path => path == "/poll" ? Hangs : 200).Run(300, "/poll").Was(Good, 300)),
         ["rate limit and allow list"] = new(Silent, node => node.Respond(429).Run(120, Panels).Was(Good, 120)),
@@ -70,8 +80,8 @@ public sealed class SituationTests
         ["scanner on a quiet API whose home page has never worked"] = new(Silent, node => node
             .Respond(path => path.StartsWith("/api", StringComparison.Ordinal) ? 200 : 500).Run(60).Run(1, "/ /x1 /x2 /x3").Run(400)
             .Was(Good, 400), Known: Panels),
-        ["scanner on a site of images without a home page"] = new(Silent, node => node
-            .Respond(path => path == "/a.png" ? 200 : 500).Run(120, "/x1 /x2 /a.png", 5).Was(Good, 120), Known: "/a.png"),
+        ["scanner on a site of images without a home page"] = new(Warned, node => node
+            .Respond(path => path == "/a.png" ? 200 : 500).Run(120, "/x1 /x2 /a.png", 5).Do(NeverBad).Run(1, "/a.png"), Known: "/a.png"),
     };
 
     public static TheoryData<string> Names => [.. Table.Keys];
@@ -112,6 +122,8 @@ public sealed class SituationTests
     });
 
     private static Func<string, int> Failing(string prefix) => path => path.StartsWith(prefix, StringComparison.Ordinal) ? 500 : 200;
+
+    private static Func<string, int> Missing(string prefix) => path => path.StartsWith(prefix, StringComparison.Ordinal) ? 404 : 200;
 
     private static Action<VirtualNode> Restart(int down, int up) => node => node.Stop().Run(down, "/").Start().Run(up, "/");
 

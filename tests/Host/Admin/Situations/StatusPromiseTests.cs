@@ -1,3 +1,4 @@
+using HaActors.Actors.Model.Alerts;
 using HaActors.Host.Admin.Alerts;
 
 namespace HaActors.Host.Tests.Admin.Situations;
@@ -68,14 +69,18 @@ public sealed class StatusPromiseTests
         {
             // Slow requests may alert if the probe waits too.
             var mayAlert = site.Fault != SiteFault.None || IsAmbiguous(host, site) || (site.IsSlow && host.Probes.Exists(HasWaited));
-            var isNamed = alerts.SelectMany(alert => alert.Entries).Any(entry => entry.ListSites().Contains(site.Name));
+
+            // A bot that keeps getting 500 is worth a warning.
+            var isNamed = alerts.SelectMany(alert => alert.Entries)
+                .Any(entry => entry.ListSites().Contains(site.Name) && (entry.IsBad || site.Bot != BotKind.Poller));
             return isNamed && !mayAlert ? "a message about a working site" : null;
         }
 
-        // The sites of one server share an alert. A restarted node does not know which paths have worked.
+        // A restarted node does not know which paths have worked.
         var isDue = site is { Length: >= 90, Period: <= 4 } && host.RestartAt < site.Start;
-        var latest = host.Node.Messages.FindLast(message => host.ToSeconds(message.Time) <= site.Start + 90);
-        return isDue && latest?.Event != AlertEvent.Alert ? "no open alert after 90 s" : null;
+        var latest = host.Node.Messages.Where(message => host.ToSeconds(message.Time) <= site.Start + 90)
+            .SelectMany(message => message.Entries).LastOrDefault(entry => entry.IsBad && entry.ListSites().Contains(site.Name));
+        return isDue && latest?.State != AlertState.Open ? "no open alert after 90 s" : null;
 
         static bool HasWaited(GeneratedHost.Request probe) => probe.StartedAt != probe.SentAt || probe.Site.Fault == SiteFault.Hang;
     }

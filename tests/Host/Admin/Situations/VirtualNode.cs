@@ -52,6 +52,8 @@ internal sealed class VirtualNode
 
     public VirtualNode Start(string server = First) => Do(_ => _stoppedAt.Remove(server));
 
+    public VirtualNode StepClock(int seconds) => Do(_ => _clock.Start += TimeSpan.FromSeconds(seconds));
+
     public VirtualNode Reload() => Do(_ => Pipeline.Monitor.Forget([Site]));
 
     public VirtualNode Do(Action<VirtualNode> action, int times = 1)

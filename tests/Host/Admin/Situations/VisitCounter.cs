@@ -42,14 +42,18 @@ internal sealed class VisitCounter(ManualClock clock)
         }
         else if (status >= 500)
         {
-            target.CountFailure(_cell, _urls);
+            _cell.Add(ExchangeCounter.FailedVisits, 1);
             _cell.Set(ExchangeCounter.LastFailure, status);
             target.CountError(_cell, _urls, "app", hasReachedServer);
         }
         else if (status < 400)
         {
             target.RememberSuccess(_urls, 1000 * seconds, Now);
-            target.CountSuccess(_cell, _urls, status, isStale: false);
+            target.CountSuccess(_cell, status, isStale: false);
+        }
+        else if (status == 404)
+        {
+            _cell.Add(ExchangeCounter.NotFoundVisits, 1);
         }
     }
 

@@ -1,0 +1,168 @@
+using HaActors.Net.Model;
+using HaActors.Net.Status;
+using HaActors.Net.Traffic.Stats;
+
+namespace HaActors.Actors.Serving;
+
+/// <summary>
+/// Decides when the servers of a backend are probed, and whether a failed probe proves an outage. A probe is sent when visitors fail, wait
+/// or get 404, and none has got a page for a while. Times are in seconds.
+/// </summary>
+/// <param name="resemblesVisit">See <see cref="PageChecks.ResemblesVisit"/>.</param>
+/// <param name="probesHomePage">False if it requests the health URL instead.</param>
+internal sealed class StatusProbe(ExchangeCounters first, bool resemblesVisit, bool probesHomePage)
+{
+    // The time without a page before a probe is sent, and before its failure counts. The last applies once pages have refuted a failure.
+    private const int SecondsBeforeProbe = 5, QuietSeconds = 10, RefutedSeconds = 30, HangSeconds = 2;
+
+    // A probe that is not known to work needs this many failed visitors. A site that has never worked needs more than a crawler causes.
+    private const int MinWitnesses = 3, MinFailuresFromStart = 10;
+
+    private Trouble _trouble;
+    private long _lastPageAt = -RefutedSeconds;
+    private bool _hasPages = first.GoodPages + first.HomeResponses > 0;
+    private bool _hasPassed = resemblesVisit && first.HomeResponses > 0;
+    private bool _hasHomePage = resemblesVisit && first.HomeResponses > 0;
+    private bool _hasHomeResponse = first.HomeResponses > 0;
+    private bool _isRefuted;
+
+    // The last probe got its response while visitors waited, as long polls do.
+    private bool _waitsByDesign;
+
+    public ProbeSeries Series { get; } = new();
+
+    /// <summary>The outage from before a restart, a reload or a move of the VIP, until a request succeeds. Otherwise null.</summary>
+    public FailureShare? Inherited { get; set; }
+
+    /// <summary>True if the probe fails, and enough visitors confirm it.</summary>
+    public bool IsDown { get; private set; }
+
+    /// <summary>True if visitors leave paths that had worked while the probe waits too, so that even a short hang is on record.</summary>
+    public bool Hangs { get; private set; }
+
+    /// <summary>True if a visitor has got a page in the last reading. A site without pages may consist of assets or redirects.</summary>
+    public bool HasServedPage { get; private set; }
+
+    /// <summary>True if the probe is known to pass while the site works.</summary>
+    public bool IsReliable => _hasPassed && !_isRefuted;
+
+    public bool HasEverSucceeded => _hasPages || _hasHomePage || _lastPageAt >= 0;
+
+    /// <summary>True if the site has worked, but neither its home page nor the probe ever has.</summary>
+    public bool LacksHomePage => HasEverSucceeded && !_hasPassed && !_hasHomeResponse;
+
+    /// <summary>The visitors that have failed or left since the last page or passed probe.</summary>
+    public long Victims => _trouble.Failed + _trouble.Abandoned + (Series.LacksPage ? _trouble.NotFound : 0);
+
+    private bool MayHang => _trouble.IsStalled && (!_waitsByDesign || _trouble.Regressions.Count > 0);
+
+    /// <summary>Returns null unless a probe is due.</summary>
+    /// <param name="hasFinding">True if the backend is reported as failing or down.</param>
+    public DueProbe? FindDue(BackendSettings backend, bool hasFinding, long now)
+    {
+        var awaitsRecovery = Inherited?.Probe is not null || (hasFinding && Series.Failure is not null);
+        var isUndecided = (IsReliable || Series.LacksPage) && Series is { Failure: not null, HasTimedOut: false };
+        var seeksPage = Series.LacksPage || Inherited?.Probe == ProbeSeries.NotFoundText
+            || (_hasHomePage && _trouble.NotFound >= MinWitnesses);
+        var backOff = awaitsRecovery ? ProbeSeries.MediumPause : ProbeSeries.LongPause;
+
+        // The first probe shows whether the probe works, which makes the alert of a later outage quicker.
+        var isFirst = Series.StartedAt < 0 && !IsReliable;
+        var isDue = (awaitsRecovery || isUndecided || seeksPage || _trouble.LastAt > Series.StartedAt)
+            && (isFirst || now - _lastPageAt >= SecondsBeforeProbe)
+            && Series.MayStart(now, IsReliable || (MayHang && !IsDown) ? ProbeSeries.ShortPause : backOff);
+        return !isDue ? null : new(Series, backend, [])
+        {
+            IsUrgent = Series.Failure is null && (_trouble.HasBrokenPath || MayHang),
+            SharesTimeout = MayHang && _trouble.HasImpatientVisitor,
+            HasLostHomePage = IsReliable && _trouble.HomeFailures > 1 && _trouble.Regressions.Seconds >= RefutedSeconds,
+            SeeksPage = seeksPage,
+        };
+    }
+
+    public ProbeEvent Add(VisitCounts visits, long now)
+    {
+        var result = Series.Collect(now);
+        if (result != ProbeEvent.None && !Series.HasTimedOut)
+            _waitsByDesign = _trouble.IsStalled && result != ProbeEvent.Recovered;
+        if (result is ProbeEvent.Passed or ProbeEvent.Recovered)
+        {
+            _hasHomePage = probesHomePage || Series.SeeksPage ? Series.HasFoundPage : _hasHomePage;
+            _hasPassed = true;
+            _isRefuted = false;
+            _trouble = default;
+        }
+
+        CountSuccesses(visits, now);
+        if (visits.BrokenPaths > 0 && !_trouble.HasBrokenPath)
+            Series.EndBackOff();
+        _trouble.Add(visits, now);
+
+        var quiet = _isRefuted && !Series.HasTimedOut && !_trouble.HasBrokenPath ? RefutedSeconds : QuietSeconds;
+        var continues = IsDown && (Victims > 0 || (Series.HasTimedOut && visits.Waiting > 0));
+        IsDown = Series.Failure is not null && (continues || (now - _lastPageAt >= quiet && HasWitnesses()));
+        Hangs = Series.GetWait(now) >= HangSeconds && _trouble is { IsStalled: true, Regressions.Count: > 0, Abandoned: > 0 };
+        return result;
+    }
+
+    private void CountSuccesses(VisitCounts visits, long now)
+    {
+        _hasPages |= visits.Pages + visits.HomeResponses > 0;
+        HasServedPage = visits.Pages > 0 || (visits.Good > 0 && !_hasPages && !_hasPassed);
+        if (HasServedPage)
+        {
+            var endsOutage = Series.LacksPage || (IsReliable && _trouble.Regressions.Count > 0);
+            _isRefuted |= Series is { Failure: not null, HasTimedOut: false } && !endsOutage;
+            _hasHomePage &= !Series.LacksPage;
+            _lastPageAt = now;
+            _trouble = default;
+            Series.Dismiss();
+        }
+
+        _hasHomePage |= resemblesVisit && visits.HomeResponses > 0;
+        _hasHomeResponse |= visits.HomeResponses > 0;
+        _hasPassed |= _hasHomePage;
+    }
+
+    private bool HasWitnesses()
+    {
+        var needed = IsReliable && !Series.LacksPage ? 1 : MinWitnesses;
+        var hasRegressed = _trouble.Regressions.Count > 0;
+        if (Series.HasTimedOut)
+            return Victims + _trouble.Overdue >= needed && (hasRegressed || _trouble.Abandoned + _trouble.Overdue > 0);
+
+        // A scanner must not take down an API whose home page has always been broken.
+        if (IsReliable || hasRegressed || Series.LacksPage)
+            return Victims >= needed;
+        return !HasEverSucceeded && _trouble.Failed >= (Inherited is null ? MinFailuresFromStart : MinWitnesses);
+    }
+
+    /// <summary>What visitors have got since the last page or passed probe.</summary>
+    private struct Trouble
+    {
+        public long Failed, Abandoned, NotFound, HomeFailures, Overdue;
+        public Streak Regressions;
+        public bool IsStalled, HasBrokenPath, HasImpatientVisitor;
+        public long? LastAt;
+
+        private long? _silentSince, _leavingSince;
+
+        public void Add(VisitCounts visits, long now)
+        {
+            // A slow response ends a stall. It does not outweigh a failed probe, because some servers respond with 200 to a cancellation.
+            _leavingSince = visits.Slow > 0 ? null : _leavingSince;
+            _leavingSince ??= visits.Abandoned > 0 ? now : null;
+            _silentSince = visits.Waiting == 0 || visits.All > visits.Abandoned || visits.Slow > 0 ? null : _silentSince ?? now;
+            Overdue = now - _silentSince >= ProbeRun.TimeoutSeconds ? visits.Waiting : 0;
+            IsStalled = Overdue > 0 || (visits.Waiting > 0 && now - _leavingSince >= ProbeRun.TimeoutSeconds);
+            Failed += visits.Failed;
+            NotFound += visits.NotFound;
+            HomeFailures += visits.HomeFailures;
+            Abandoned += visits.Abandoned;
+            Regressions.Add(visits.Regressions + Math.Min(visits.Abandoned, visits.Lost), now);
+            HasBrokenPath |= visits.BrokenPaths > 0;
+            HasImpatientVisitor |= visits.Abandoned + visits.PromptWaiting + visits.Lost > 0;
+            LastAt = visits.Failed + visits.Abandoned + Overdue > 0 ? now : LastAt;
+        }
+    }
+}
