@@ -62,7 +62,7 @@ internal sealed class BackendStatus(ExchangeCounters first, BackendSettings back
     /// <summary>Null unless the backend is failing. One that is down may be so too.</summary>
     public FailureShare? Warning { get; private set; }
 
-    /// <summary>True if a change must not cause this state: it is down, or a quarter of the requests fail on URLs that had worked.</summary>
+    /// <summary>True if it is down, or a quarter of the requests fail on URLs that had worked. A change must cause neither.</summary>
     public bool StopsRollout => _outage is not null || _urls.IsFailing;
 
     /// <summary>False if the counters have started again, because a reload has recreated the backend.</summary>

@@ -27,7 +27,7 @@ internal sealed class UnwatchedPorts(NodeConfiguration settings, ConfigObject wr
         where ports.Count > 0
         let path = $"ha.{(frontend.ServiceProtocol is null ? "frontends" : "services")}.{frontend.Name}"
         select $"{path}: keep-port does not watch port {string.Join(", ", ports)}. If a server refuses such a port, its clients fail "
-            + $"without failover; status warns. Unless all ports must reach one server, as with FTP or TURN, {Advise(frontend, backend, ports)}";
+            + $"with only a warning. Unless all ports must reach one server, as with FTP or TURN, {Advise(frontend, backend, ports)}";
 
     private static IEnumerable<string> TextsOf(ConfigValue? list) => SiteEntries.ItemsOf(list).OfType<ConfigScalar>().Select(x => x.Text);
 
