@@ -148,6 +148,7 @@ public sealed class KeyLimitsTests
         { "ha.frontend-defaults.timeout-server", "10ms|24h", "9ms|25h" },
         { "ha.backend-defaults.balance", "roundrobin", "hdr|roundrobbin" },
         { "ha.backend-defaults.prefer-local", "true|off", "2" },
+        { "ha.backend-defaults.failing-percent", "0|100", "-1|101" },
         { "ha.backend-defaults.resolve-interval", "1s|30s", "999ms|31s" },
         { "ha.server-defaults.weight", "0|256", "-1|257" },
         { "ha.server-defaults.backup", "yes", "ja" },

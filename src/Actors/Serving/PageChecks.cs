@@ -24,7 +24,7 @@ internal static class PageChecks
         if (seeksPage)
         {
             var home = Create(map, backend, server, health: null, backend.Http.Route?.RequestHeaders ?? []);
-            var page = (PageProbeSettings)home.Probe with { MonitorUrl = "/", MaxHeadBytes = MaxHeadBytes };
+            var page = (PageProbeSettings)home.Probe with { MonitorUrl = new("/"), MaxHeadBytes = MaxHeadBytes };
             return backend.Http.Folder is null ? home : home with { Probe = page };
         }
 
