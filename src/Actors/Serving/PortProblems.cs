@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
@@ -72,7 +71,7 @@ internal sealed class PortProblems(IProbeFactory probes, TimeProvider time)
         var unserved = frontend.Binds.Concat(frontend.Kernel.UdpBinds).FirstOrDefault(bind => !families.Contains(bind.AddressFamily));
         if (unserved is null || families.Contains(null))
             return null;
-        return unserved.AddressFamily == AddressFamily.InterNetwork ? "IPv4" : "IPv6";
+        return unserved.AddressFamily == IPAddress.Any.AddressFamily ? "IPv4" : "IPv6";
     }
 
     // A result is counted when the next probe starts. The node's own lack of sockets says nothing about the server.
