@@ -44,10 +44,8 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
     private IActorRef _spread = ActorRefs.Nobody;       // Nobody if there are no spread VIPs
     private ClusterSnapshot? _snapshot;
     private NetworkView _view = NetworkView.Empty;
-    private long? _deafSince;       // since when this node has received nothing
     private int _startedVips;
     private Assigner? _assigner;
-    private bool _isIsolated;      // as last published
     private bool _awaitsListeners;
     private RankingSource _source = RankingSource.None;
     private bool _hasInitialStates;      // the VIP states from before this actor started have arrived
@@ -77,8 +75,7 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         Receive<TrafficMessages.ListenersPending>(_ => SetAwaitsListeners(true));
         Receive<TrafficMessages.ListenersReady>(_ => SetAwaitsListeners(false));
         Receive<TrackMessages.TrackChanged>(changed => OnTrackChanged(changed.State));
-        Receive<CutOffConfirmed>(_ => SetCutOff(true));
-        Receive<CutOffEnded>(_ => SetCutOff(false));
+        Receive<IsolationWatch.CutOffChanged>(changed => SetCutOff(changed.IsCutOff));
         Receive<PlanTimedOut>(_ => OnPlanTimeout());
         Receive<HandoverMessages.PrepareTakeover>(PrepareTakeover);
         Receive<HandoverMessages.TakeoverPrepared>(may => _vips.GetValueOrDefault(may.Vip)?.Tell(may));
@@ -89,7 +86,7 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         Receive<SpreadMessages.SlotsAssigned>(Context.Parent.Tell);
         Receive<ServerMessages.ServersReplaced>(replaced => _settings = replaced.Next);
         Receive<SettingsChanged>(OnSettingsChanged);
-        Receive<DeafnessConfirmed>(_ => AssignAll());
+        Receive<IsolationWatch.DeafnessConfirmed>(_ => AssignAll());
         Receive<LossSettled>(_ => AssignAll());
         Receive<RenamesReported>(_ => _renamed.Clear());
         Receive<Terminated>(ChildSupervision.Escalate);
@@ -105,6 +102,8 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
     public ITimerScheduler Timers { get; set; } = null!;
 
     public IStash Stash { get; set; } = null!;
+
+    private IsolationWatch Isolation => field ??= new(Timers, _services.Time, _timings);
 
     private ConnectivityEvidence Evidence
     {
@@ -316,23 +315,8 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         AssignAll();
     }
 
-    private void WatchForCutOff()
-    {
-        if (_snapshot is null || !ConnectivityEvidence.IsMajoritySilent(_view.Peers, _snapshot.View))
-        {
-            // Clear the cut-off state only after a delay, so that this node first learns which nodes took over its VIPs and does not
-            // preempt them.
-            if (Evidence.IsCutOff && !Timers.IsTimerActive(nameof(CutOffEnded)))
-                Timers.StartSingleTimer(nameof(CutOffEnded), CutOffEnded.Instance, _timings.CutOffAfter);
-            Timers.Cancel(nameof(CutOffConfirmed));
-        }
-        else
-        {
-            if (!Evidence.IsCutOff && !Timers.IsTimerActive(nameof(CutOffConfirmed)))
-                Timers.StartSingleTimer(nameof(CutOffConfirmed), CutOffConfirmed.Instance, _timings.CutOffAfter);
-            Timers.Cancel(nameof(CutOffEnded));
-        }
-    }
+    private void WatchForCutOff() =>
+        Isolation.Observe(_snapshot is not null && ConnectivityEvidence.IsMajoritySilent(_view.Peers, _snapshot.View), Evidence.IsCutOff);
 
     private void SetCutOff(bool isCutOff)
     {
@@ -379,10 +363,11 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
             AwaitsListeners = _awaitsListeners,
             GivesWay = _offers.GivesWay,
         };
-        _deafSince = _assigner.Connectivity >= Connectivity.Unconfirmed ? _deafSince ?? _services.Time.GetTimestamp() : null;
+        var hasIsolationChanged = Isolation.Update(_assigner.Connectivity);
         foreach (var vip in _vips.Keys)
             Assign(vip);
-        PublishIsolation();
+        if (hasIsolationChanged)
+            Context.Parent.Tell(new HealthMessages.IsolationChanged(_assigner.Connectivity == Connectivity.Isolated));
     }
 
     private void Assign(string vip)
@@ -394,37 +379,14 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         // A plan from the middle of a rollout ranks only the nodes that already had the new name.
         var followsPlan = _source == RankingSource.Plan && !(_renamed.Contains(vip) && _snapshot?.RankOf(vip, _settings.Node.Name) < 0);
         var assignment = _assigner!.Assign(_vipSettings[vip], _configuredRankings[vip], isMaster, followsPlan);
-        if (isMaster && MustOutlastDeafness(_vipSettings[vip]))
-            assignment = assignment with { Connectivity = Connectivity.IdleMinority };
-        if (isMaster && assignment.Connectivity == Connectivity.Uncertain && !Evidence.IsCutOff)
-            assignment = assignment with { IsIncumbent = HasOwnedBeforeSilence(vip) };
+        if (isMaster)
+            assignment = Isolation.ForOwner(assignment, _vipSettings[vip], _settings, _view, Evidence.IsCutOff);
         if (assignment.IsEquivalentTo(_assignments.GetValueOrDefault(vip)))
             return;
 
         _assignments[vip] = assignment;
         _vips[vip].Tell(assignment);
     }
-
-    /// <summary>
-    /// An owner that receives nothing offers its VIP to the backups. Where a needless move does harm, it first waits as long as they would.
-    /// </summary>
-    private bool MustOutlastDeafness(VipSettings vip)
-    {
-        if (_deafSince is not { } since || _view.Vips.GetValueOrDefault(vip.Name)?.Timestamp > since)
-            return false;
-
-        var left = TakeoverPolicy.MinTimeout(vip) - _services.Time.GetElapsedTime(since);
-        var reason = TakeoverPolicy.Decide(vip, _settings.Vips, each => new(_view.RelayOf(each.Name).EvidenceFor(owner: default)));
-        if (left <= TimeSpan.Zero || !reason.IsHarmful())
-            return false;
-
-        Timers.StartSingleTimer(vip.AdvertInterval, new DeafnessConfirmed(), left);
-        return true;
-    }
-
-    // The news of a lost peer can arrive after the takeover that it has caused, hence the margin.
-    private bool HasOwnedBeforeSilence(string vip) => _view.Peers.IsSilent && _view.Vips.TryGetValue(vip, out var last)
-        && _services.Time.GetElapsedTime(0, last.Timestamp) + _timings.CutOffAfter < _view.Peers.All.Max(peer => peer.Since);
 
     private void UpdateOffers(ClusterSnapshot snapshot)
     {
@@ -434,14 +396,6 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
             _network.Tell(new NetworkMessages.Offer(_offers.Own));
         if (_offers.NextDue is { } due)
             Timers.StartSingleTimer(nameof(LossSettled), new LossSettled(), due);
-    }
-
-    private void PublishIsolation()
-    {
-        var isIsolated = _assigner?.Connectivity == Connectivity.Isolated;
-        if (isIsolated != _isIsolated)
-            Context.Parent.Tell(new HealthMessages.IsolationChanged(isIsolated));
-        _isIsolated = isIsolated;
     }
 
     /// <summary>Starts a graceful stop. The relay keeps the connections of the released VIPs.</summary>
@@ -481,18 +435,6 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
     private sealed record RenamesReported : INodeMessage;
 
     private sealed record LossSettled : INodeMessage;
-
-    private sealed record DeafnessConfirmed : INodeMessage;
-
-    private sealed class CutOffConfirmed : INodeMessage
-    {
-        public static readonly CutOffConfirmed Instance = new();
-    }
-
-    private sealed class CutOffEnded : INodeMessage
-    {
-        public static readonly CutOffEnded Instance = new();
-    }
 
     private sealed class PlanTimedOut : INodeMessage
     {
