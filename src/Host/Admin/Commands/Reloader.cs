@@ -31,6 +31,7 @@ internal sealed partial class Reloader
     private readonly ILogger _logger;
     private readonly Func<Interfaces> _interfaces;
     private readonly SemaphoreSlim _reloadLock = new(1, 1);
+    private readonly HashSet<string> _undecidedAtStart;
     private volatile HostSettings _current;
     private volatile ConfigResult _loaded;
     private volatile ApplySettings? _apply;
@@ -51,6 +52,7 @@ internal sealed partial class Reloader
         _logger = logger ?? NullLogger.Instance;
         Loader = loader;
         _loaded = start;
+        _undecidedAtStart = [.. start.Undecided.Select(setting => setting.Path)];
         _interfaces = interfaces;
         _current = start.Settings ?? throw new ArgumentException("the initial configuration has errors", nameof(start));
         Active = new ActiveSettings(_current.Services);
@@ -201,7 +203,7 @@ internal sealed partial class Reloader
     public (ConfigResult Read, IReadOnlyList<string> Errors) Validate(ConfigSource? source, FileConsent? consent = null)
     {
         var whole = Members.ApplyTo((source ?? Source).Read(CreateReader(consent).WithUndecided(), _current.Services.Revision + 1));
-        var read = whole.RefuseUndecided(setting => source is not null && (_loaded.HasUndecided(setting) || whole.IsFromRevision(setting)));
+        var read = whole.RefuseUndecided(setting => source is not null && MayStay(setting, whole));
         if (_current.Cluster.IsStandalone && read.Settings?.Cluster.Seeds.IsEmpty == false)
             read = read with { Warnings = [.. read.Warnings, "ha.cluster.seeds: this node runs alone until it starts again"] };
         var errors = read.Settings is { } next
@@ -217,6 +219,10 @@ internal sealed partial class Reloader
     /// <summary>Returns those errors of <see cref="Validate"/> that a restart would not have.</summary>
     public IEnumerable<string> FindRestartReasons(ConfigResult read) =>
         read.Settings is { } next ? ReloadCheck.FindRestartReasons(_current, next, ChangesTo(read)) : [];
+
+    // A rollback of the first revision returns to the node's own file, with which this process has started.
+    private bool MayStay(ConfigError setting, ConfigResult next) => _loaded.HasUndecided(setting) || next.IsFromRevision(setting)
+        || (_loaded.Overlay is not null && next.Overlay is null && _undecidedAtStart.Contains(setting.Path));
 
     // The reasons are left out because they quote the file, which not every reader of the status may see.
     private void ReportRejection() => Problems?.Raise(
