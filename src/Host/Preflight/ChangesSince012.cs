@@ -136,5 +136,8 @@ internal sealed class ChangesSince012(ConfigResult read) : ReleaseChanges("0.12"
 
     private Change[] ListLimitChanges() =>
     [
+        new(
+            Frontends(frontend => frontend.Limits.Any(limit => limit.Then is LimitAction.Ban)),
+            "a limit's ban now also resets the client's open connections to this frontend. Add shared addresses to ha.clients.allowed"),
     ];
 }
