@@ -9,6 +9,9 @@ namespace HaActors.Config;
 /// <param name="Source">File and line, as in <c>node.conf:12</c>.</param>
 public sealed record ConfigError(string Path, string? Value, string Rule, string Source)
 {
+    /// <summary>True for an error in a revision's copy, if this node's own file lacks it. A reload publishes that file.</summary>
+    internal bool IsCorrectedHere { get; init; }
+
     /// <summary>Without the source: <c>PATH = VALUE: RULE</c>.</summary>
     internal string Text => (Path.Length, Value) switch
     {

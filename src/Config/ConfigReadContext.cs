@@ -221,6 +221,9 @@ internal sealed class ConfigReadContext
     public void FailUndecided(string path, string? value, string rule, string source) =>
         _undecided.Add(new ConfigError(path, value is null ? null : Secrets.Redact(path, value), rule, source));
 
+    /// <inheritdoc cref="FailUndecided(string, string?, string, string)" path="/summary"/>
+    public void FailUndecided(ConfigError error) => _undecided.Add(error);
+
     /// <inheritdoc cref="FailUndecided(string, string?, string, string)"/>
     public void FailUndecided(ConfigValue value, string rule) =>
         FailUndecided(value.Path, (value as ConfigScalar)?.Text, rule, value.Source);

@@ -16,7 +16,7 @@ internal static partial class FileEncodings
     {
         if (reading.ReadFile(file, name => InputFile.ReadBytes(name, maxBytes)) is not { } bytes)
             return null;
-        Report(reading, file.Path, file.Text, FindInvalidLine(bytes, CommentOfPage()));
+        Report(reading, file.Path, file.Text, FindInvalidLine(bytes, CommentOfPage()), CommentOfPage());
         return EncodingMigration.Decode(bytes);
     }
 
@@ -30,7 +30,7 @@ internal static partial class FileEncodings
 
     /// <summary>The caller reports an unreadable file.</summary>
     public static void Validate(ConfigReadContext reading, string path, string file, Regex comments) =>
-        Report(reading, path, file, FindInvalidLine(file, comments));
+        Report(reading, path, file, FindInvalidLine(file, comments), comments);
 
     /// <summary>Returns the number of the first line with invalid bytes outside a comment. Null also for an unreadable file.</summary>
     public static int? FindInvalidLine(string file, Regex comments)
@@ -70,10 +70,14 @@ internal static partial class FileEncodings
         return text.IndexOf(FileText.Unreadable) is >= 0 and var at ? FileText.LineAt(text, at) : null;
     }
 
-    private static void Report(ConfigReadContext reading, string path, string file, int? line)
+    private static void Report(ConfigReadContext reading, string path, string file, int? line, Regex comments)
     {
+        if (line is null)
+            return;
         var original = reading.OriginalOf(file);
-        if (line is not null)
-            reading.FailUndecided(path, null, $"line {line} of {original} {FileText.InvalidEncoding}", $"{original}:{line}");
+        reading.FailUndecided(new ConfigError(path, null, $"line {line} of {original} {FileText.InvalidEncoding}", $"{original}:{line}")
+        {
+            IsCorrectedHere = original != file && File.Exists(original) && FindInvalidLine(original, comments) is null,
+        });
     }
 }

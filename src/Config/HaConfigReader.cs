@@ -67,7 +67,7 @@ public sealed record ConfigResult(
     /// <param name="isKept">Selects those that stay as they are. Null for none.</param>
     internal ConfigResult RefuseUndecided(Func<ConfigError, bool>? isKept = null)
     {
-        var refused = Undecided.Where(setting => isKept?.Invoke(setting) != true).ToList();
+        var refused = Undecided.Where(setting => !setting.IsCorrectedHere && isKept?.Invoke(setting) != true).ToList();
         return refused.Count == 0
             ? this
             : this with { Settings = null, Errors = [.. Errors, .. refused], Undecided = Undecided.RemoveRange(refused) };

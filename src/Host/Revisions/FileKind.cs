@@ -94,7 +94,7 @@ internal static partial class FileKinds
             return FileKind.Passwords;
         if (value.Path == "ha.mailboxes.map")
             return FileKind.UserMap;
-        if (key is "allow" or "allowed" or "trusted-proxies")
+        if (key is "allow" or "allowed" or "trusted-proxies" or "accept-proxy-from")
             return FileKind.AllowList;
         if (key is "client-ca" or "ca-file")
             return FileKind.Authorities;

@@ -1,7 +1,9 @@
+using System.Text.Unicode;
 using HaActors.Config;
 using HaActors.Config.Syntax;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Revisions;
+using HaActors.Net.Files;
 using static HaActors.Host.Admin.Rollout.RolloutText;
 
 namespace HaActors.Host.Admin.Rollout;
@@ -54,6 +56,7 @@ internal sealed class RolloutCoordinator(
         RevisionHistory history, ConfigBundle bundle, string names, bool areOriginals, RolloutOptions options,
         params IReadOnlyList<OriginalFile> changed)
     {
+        await RefuseNewEncodingErrorsAsync(bundle);
         var result = await Steps.OfferAsync(bundle, new RolloutChange(history, options.ForPublication(names))
         {
             Origin = history.Head.Origin,
@@ -62,6 +65,18 @@ internal sealed class RolloutCoordinator(
             Taken = changed,
         });
         return result.Changed == true ? result with { Text = $"Published {names}. {result.Text}" } : result;
+    }
+
+    // The nodes accept the undecided settings of a revision, so only the node that makes it can refuse a new one.
+    private async Task RefuseNewEncodingErrorsAsync(ConfigBundle bundle)
+    {
+        var running = reloader.Loaded;
+        if (running.Own is not { } own || bundle.ListFiles().Values.All(content => Utf8.IsValid(content) && !content.Contains((byte)0)))
+            return;
+        var reader = reloader.CreateReader().WithUndecided();
+        var read = await agent.WithoutPruningAsync(() => reader.ReadDocument(own, Store.Unpack("", bundle), revision: 1));
+        RevisionException.ThrowIfAny(read.Undecided.Where(
+            setting => setting.Rule.EndsWith(FileText.InvalidEncoding, StringComparison.Ordinal) && !running.HasUndecided(setting)));
     }
 
     /// <summary>Applies the configuration of an earlier revision as a new revision.</summary>
