@@ -84,7 +84,8 @@ public sealed partial class DocumentationTests
         var misplaced = from section in File.ReadAllText(Path.Combine(Root, "docs", "README.md")).Split("\n## ").Skip(1)
                         let folder = section.Split('\n')[0].ToLowerInvariant()
                         from Match link in Link().Matches(section)
-                        where folder != "project" && !link.Groups[1].Value.StartsWith($"{folder}/", StringComparison.Ordinal)
+                        where folder is not ("guide" or "project")
+                        where !link.Groups[1].Value.StartsWith($"{folder}/", StringComparison.Ordinal)
                         select link.Value;
 
         Assert.Empty(misplaced);

@@ -21,8 +21,8 @@ public sealed class ReferencePageTests
 
         - `haactors --help` lists the everyday commands, and `haactors COMMAND --help` describes one. Neither needs a running node.
         - Write an option as `--name value` or `--name=value`.
-        - A group alone, such as `haactors vip`, runs its `show` command or its only command. The exception is `haactors node`: unless you
-          type it in bash or zsh, without a pipe, it [runs a node](#run).
+        - A group alone, such as `haactors vip`, runs its `show` command or its only command. The exception is `haactors node`. It
+          [runs a node](#run) if its input or output is redirected, or if `/etc/haactors/node.conf` exists and no node is running.
 
         A command with an [access level](../operations/admin.md) runs on a node:
 
