@@ -46,6 +46,8 @@ internal sealed class ConflictFinder(RevisionStore store)
             return file;
 
         var current = store.ReadBundle(bundle)!.ListFiles()[file.Path];
+        // The rollout refuses an emptied map of mail users, because it can tell how many would move.
+        isEmpty &= file.Kind != FileKind.UserMap;
         file = file with { IsEmptied = isEmpty && EmptiedFiles.IsGuarded(file.Kind, ConfigReadContext.CountEntries(current)) };
         if (file.State == OriginalState.Changed)
             return file;

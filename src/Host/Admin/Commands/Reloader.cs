@@ -7,6 +7,7 @@ using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 using HaActors.Host.State;
 using HaActors.Net.Certificates;
+using HaActors.Net.Mailboxes;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
 using Microsoft.Extensions.Logging;
@@ -213,6 +214,11 @@ internal sealed partial class Reloader
         var mayEmpty = read.Settings is null || consent?.AllowsRemoval == true;
         if (!mayEmpty && EmptiedFiles.Describe(EmptiedFiles.Find(_loaded, read, includesCopies: false)) is { } emptied)
             errors = errors.Append($"{emptied} {EmptiedFiles.ReloadAdvice}");
+        // The node that begins a rollout checks the map of a revision.
+        var readsOwnMap = source is null || (read.Overlay ?? _loaded.Overlay) is null;
+        var moves = readsOwnMap ? RemovedLines.Describe(_current.Services.Mailboxes, read.Settings?.Services.Mailboxes) : null;
+        if (consent?.AllowsRemoval != true && moves is not null)
+            errors = errors.Append($"{moves} {EmptiedFiles.ReloadAdvice}");
         return (read, [.. errors]);
     }
 

@@ -3,6 +3,7 @@ using HaActors.Config;
 using HaActors.Config.Nodes;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Revisions;
+using HaActors.Net.Mailboxes;
 using HaActors.Net.Model.Checks;
 using HaActors.PbmProtocol;
 using static HaActors.Host.Admin.Rollout.RolloutText;
@@ -122,7 +123,10 @@ internal sealed class RolloutSteps(Reloader reloader, RolloutAgent agent, IRollo
         if (removed.All.Count > 0)
             options.Progress(FormatList("Removed", removed.All));
         var undone = change.StaleFile?.Description;
-        var emptied = FindEmptied(read, options);
+        var moves = RemovedLines.Describe(reloader.Current.Services.Mailboxes, next.Mailboxes);
+        if (moves is not null && options.AllowsRemoval)
+            options.Progress(moves);
+        var emptied = moves is null || options.AllowsRemoval ? FindEmptied(read, options) : $"{moves} {Consent}";
         if (options.IsDryRun)
             return AddWarnings(new(true, $"The configuration is valid. {Unchanged}") { Changed = false, Differs = true }, undone, emptied);
         if ((emptied ?? FindRefusal(removed, change)) is { } refusal)

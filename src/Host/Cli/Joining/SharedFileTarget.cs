@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Revisions;
@@ -72,9 +71,12 @@ internal sealed record SharedFileTarget(LocalNode Node, string Name, byte[] Orig
         if (HasOriginalContent(draft))
             return new Answer(CommandResult.NoChange.Text, Final: true, AnswerKind.Output) { IsUnchanged = true };
         string[] guards = ["-base", ConfigBundle.IdOf(Original), "-allow-minority", YesOrNo(Consent.AllowsMinority)];
+        string[] command = ["config", "publish", "-file", Name, "-draft", draft, .. guards, .. switches];
+        var result = await Node.RunWithDraftAsync(Output, draft, command);
         // Release 0.12 lacks the switch, and runs until the upgrade.
-        if (Consent.AllowsRemoval && ConfigReadContext.CountEntries(await File.ReadAllBytesAsync(draft)) == 0)
-            guards = [.. guards, "-allow-removal", "yes"];
-        return await Node.RunWithDraftAsync(Output, draft, ["config", "publish", "-file", Name, "-draft", draft, .. guards, .. switches]);
+        var needsConsent = $"{result.Text}{result.Warning}".Contains("--allow-removal", StringComparison.Ordinal);
+        return needsConsent && Consent.AllowsRemoval
+            ? await Node.RunWithDraftAsync(Output, draft, [.. command, "-allow-removal", "yes"])
+            : result;
     }
 }

@@ -44,6 +44,20 @@ public sealed class SharedMailMapTests : IDisposable
     }
 
     [Fact]
+    public async Task Reload_of_an_emptied_map_says_how_many_would_move_and_changes_nothing()
+    {
+        Write("alice 2, bob 2, carol 1");
+        Assert.True((await _cluster.ApplyAsync(2, Settings)).Ok);
+        File.WriteAllText(MapFile, "");
+
+        var result = await _cluster.Nodes[0].ReloadAsync();
+
+        Assert.False(result.Ok);
+        Assert.Matches("moves 2 users .* --allow-removal", result.Text);
+        Assert.All(_cluster.Nodes, node => Assert.NotEmpty(node.Reloader.Current.Services.Mailboxes!.Rules.Map));
+    }
+
+    [Fact]
     public async Task Preview_has_the_notes_that_a_change_adds()
     {
         const string Bypass = $"ha.services.pop3 {{ protocol = pop3, to = {First} }}\n";
