@@ -78,7 +78,8 @@ internal sealed class TwinProxies : IDisposable
         Assert.True(status == 0, warnings);
         string[] command = ["netns", "exec", LabNetwork.NamespaceOf(Host), "haproxy", "-f", WriteConfig(Haproxy)];
         using var haproxy = Shell.Start(PathOf("haproxy.log"), "ip", command);
-        new LabCluster(_node).Start(settings, _ => $"ha.admin.http.bind = \"127.0.0.1:{Node.Port + 100}\"\n{own}");
+        // The imported frontend of the statistics forwards to this address, which replaces the lab's own.
+        new LabCluster(_node).Start(settings, _ => $"ha.admin.http.bind = \"127.0.0.1:27099\"\n{own}");
         Poll.Until(() => File.Exists(Haproxy.SocketPath), Poll.DefaultTimeout, () => File.ReadAllText(PathOf("haproxy.log")));
 
         string WriteConfig(Twin twin) => Write($"{twin.Name}.cfg", $"""
