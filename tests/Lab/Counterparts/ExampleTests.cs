@@ -57,7 +57,7 @@ public sealed class ExampleTests
             done
             """);
 
-        Assert.Single(Run("client", "grep -lE '(imap|pop3|lmtp)\\(reader' h?-mail/log").Split('\n'));
+        Run("client", "grep 'lmtp(reader).*saved mail' h?-mail/log");
         Run("client", "test -e notified; openssl x509 -noout -checkhost mail.example.com -in exported/combined.pem | grep 'does match'");
     }
 
