@@ -50,7 +50,9 @@ public sealed class HaproxyCacheTests
         Assert.Contains(import.Warnings, text => text.Contains("[changes behaviour]") && text.Contains(reason));
     }
 
-    private static CacheSettings? CacheOf(ImportRun import) => import.AssertValid().Backends.Single().Http.Cache;
+    // Arrays compare by reference, and the import leaves the ignored cookies at their default.
+    private static CacheSettings? CacheOf(ImportRun import) =>
+        import.AssertValid().Backends.Single().Http.Cache is { } cache ? cache with { IgnoredCookies = [] } : null;
 
     private static ImportRun Import(string frontend, string backend, string cache = "total-max-size 4") => ImportRun.Of(haproxy: $"""
         defaults

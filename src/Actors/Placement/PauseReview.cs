@@ -4,7 +4,6 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Placement.Solver;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
-using HaActors.Net.Steering;
 
 namespace HaActors.Actors.Placement;
 

@@ -34,11 +34,15 @@ internal sealed class PortProblems(IProbeFactory probes, TimeProvider time)
         {
             var dead = ListFurtherPorts(frontend, map, health).Where(IsDead).Select(server => server.Address).ToList();
             if (dead.Count > 0)
+            {
                 texts[frontend.Name] = $"clients of {frontend.Name} fail, because nothing accepts connections at "
                     + $"{NameList.Format(dead, MaxNames)}. Start that daemon or drain its host; this port has no failover.";
+            }
             else if (FindMissingFamily(frontend, map) is { } family)
+            {
                 texts[frontend.Name] = $"{frontend.Name} refuses its {family} clients, because no server has an {family} address and "
                     + "mode kernel cannot translate. Add such an address, or remove that listener.";
+            }
         }
 
         problems.Clear(ProblemKind.UnservedListener, frontend => !texts.ContainsKey(frontend));

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using HaActors.Net.Common;
 using HaActors.Net.Model.Tls;
 
 namespace HaActors.Config.Tls;
@@ -72,9 +73,7 @@ internal static class CertificateComparison
 
     private static bool IsTrustedBySystem(X509Certificate2Collection sent)
     {
-        using var chain = new X509Chain();
-        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-        chain.ChainPolicy.DisableCertificateDownloads = true;
+        using var chain = new X509Chain { ChainPolicy = ChainPolicy.Create() };
         chain.ChainPolicy.VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid;
         chain.ChainPolicy.ExtraStore.AddRange(sent);
         try

@@ -2,7 +2,6 @@ using System.Net;
 using HaActors.Config;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
-using HaActors.Net.Steering;
 
 namespace HaActors.Host.Preflight;
 

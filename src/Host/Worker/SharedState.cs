@@ -5,7 +5,6 @@ using HaActors.Net.Files;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Limits;
 using HaActors.Net.Traffic.Stats;
-using HaActors.Proxy.Protocol;
 using static HaActors.Proxy.Protocol.WorkerRequest;
 
 namespace HaActors.Host.Worker;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
+using HaActors.Net.Model;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Status;
-using HaActors.Net.Steering;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Net.Relay;

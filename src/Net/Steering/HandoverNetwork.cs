@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Link;
 using HaActors.Net.Link.Nftables;
+using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Native;
 using HaActors.Net.Steering.Flows;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Wire;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Wire;
 
@@ -23,7 +24,7 @@ public sealed record RelayPlan(ImmutableArray<RelayLink> Links, ImmutableArray<V
     /// <summary>The TCP endpoints of the HTTP frontends.</summary>
     public ImmutableArray<IPEndPoint> HttpBinds { get; init; } = [];
 
-    /// <inheritdoc cref="Steering.DatabasePorts.Of"/>
+    /// <inheritdoc cref="Model.DatabasePorts.Of"/>
     public ImmutableDictionary<string, DatabasePorts> DatabasePorts { get; init; } = [];
 
     /// <summary>Null without HTTP/3.</summary>

@@ -2,7 +2,6 @@ using HaActors.Net.Native.Network;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
-using HaActors.Proxy.Core;
 using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Lmtp;
 

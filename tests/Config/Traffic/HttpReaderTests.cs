@@ -103,10 +103,10 @@ public sealed class HttpReaderTests
     [InlineData("set-path %[path,regsub(^/a/?,/)]", "SetPath { Path = %[path,regsub(^/a/?,/)] }")]
     [InlineData(
         "track-src all 10s",
-        "Track { Table = all, Period = 00:00:10, CountsAsConnection = False, StickTable = , IsConnectionRate = False }")]
+        "Track { Table = all, Period = 00:00:10, CountsAsConnection = False, StickTable = , Size = , IsConnectionRate = False }")]
     [InlineData(
         "track-src all 10s active",
-        "Track { Table = all, Period = 00:00:10, CountsAsConnection = True, StickTable = , IsConnectionRate = False }")]
+        "Track { Table = all, Period = 00:00:10, CountsAsConnection = True, StickTable = , Size = , IsConnectionRate = False }")]
     [InlineData("allow", "Allow { }")]
     [InlineData("set-header X %[hdr(host),field(1,:),lower]", "SetHeader { Name = X, Value = %[hdr(host),field(1,:),lower] }")]
     [InlineData("set-path /x%[path]", "SetPath { Path = /x%[path] }")]

@@ -1,4 +1,4 @@
-using HaActors.Net.Steering;
+using HaActors.Net.Model;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Config.Tests.Vips;
@@ -6,7 +6,7 @@ namespace HaActors.Config.Tests.Vips;
 /// <summary>Which connections to a VIP count as sessions of another program's database.</summary>
 public sealed class DatabasePortsTests
 {
-    private const string Role = "ha.backends.db { servers = \"10.77.0.21:7432\", check { type = pgsql, user = a, role = primary } }\n"
+    private const string Role = "ha.backends.db { servers = \"10.77.0.21:7432\", check { type = redis, role = primary } }\n"
         + "ha.vips.db.requires = [db]\n";
 
     [Theory]

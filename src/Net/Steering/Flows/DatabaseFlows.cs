@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Wire;
 

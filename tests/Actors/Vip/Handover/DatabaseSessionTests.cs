@@ -1,8 +1,8 @@
+using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Relay;
 using HaActors.Net.Status;
-using HaActors.Net.Steering;
 using HaActors.Tests.Fakes;
 using Microsoft.Extensions.Logging.Abstractions;
 

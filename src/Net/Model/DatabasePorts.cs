@@ -1,10 +1,9 @@
 using System.Collections.Immutable;
 using System.Net;
-using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Model.Vips;
 
-namespace HaActors.Net.Steering;
+namespace HaActors.Net.Model;
 
 /// <summary>
 /// The TCP ports of a VIP on which a connection counts as a session of another program's database. Such a VIP selects the machine that is
