@@ -8,6 +8,7 @@ using HaActors.Import;
 using HaActors.Import.Haproxy;
 using HaActors.Import.Hfm;
 using HaActors.Import.Keepalived;
+using HaActors.Net.Files;
 using HaActors.PbmProtocol;
 
 namespace HaActors.Bench.Fuzz;
@@ -97,7 +98,15 @@ internal static class TextParsers
     private static long FuzzImport(Action<string, string, HoconBlock, ImportWarnings> read, Span<byte> bytes, Func<string, string> change)
     {
         var (root, warnings) = (new HoconBlock(), new ImportWarnings());
-        read("fuzz", change(Encoding.UTF8.GetString(bytes)), root.GetOrAddBlock("ha"), warnings);
+        try
+        {
+            read("fuzz", change(Encoding.UTF8.GetString(bytes)), root.GetOrAddBlock("ha"), warnings);
+        }
+        catch (IOException error) when (error.Message.EndsWith(FileText.InvalidEncoding, StringComparison.Ordinal))
+        {
+            return -1;
+        }
+
         using var output = new StringWriter();
         warnings.Write(output);
         return (root.ToString().Length / 8 * 1000) + (output.GetStringBuilder().Length / 32);

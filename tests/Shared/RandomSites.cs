@@ -16,8 +16,10 @@ internal static class RandomSites
 
     private static readonly string[] Targets = ["to = @A", "to = @B", "redirect = \"https://c.test\""];
 
-    private static readonly string[] Guards =
-        ["", "password-file = \"@USERS\"", "password-file = \"\"", "allow = \"192.0.2.1\"", "backend.rules = [\"deny 410\"]"];
+    private static readonly string[] SiteGuards =
+        ["", "password-file = \"@USERS\"", "allow = \"192.0.2.1\"", "backend.rules = [\"deny 410\"]"];
+
+    private static readonly string[] Guards = [.. SiteGuards, "password-file = \"\""];
 
     /// <summary>Returns HOCON in which @A and @B stand for servers, and @USERS for a password file.</summary>
     /// <param name="revision">Becomes the value of the response headers X-Site and X-Frontend.</param>
@@ -31,7 +33,7 @@ internal static class RandomSites
             """;
 
         string Site() =>
-            $"{{\n{Pick(Targets)}\n{Pick(Guards)}\nheaders.X-Site = {revision}\npaths {{\n{Path("/admin")}\n{Path("/api")}\n}}\n}}";
+            $"{{\n{Pick(Targets)}\n{Pick(SiteGuards)}\nheaders.X-Site = {revision}\npaths {{\n{Path("/admin")}\n{Path("/api")}\n}}\n}}";
 
         string Path(string prefix) =>
             Pick(["", $"\"{prefix}\" {{ {Pick(Guards)} }}", $"\"{prefix}\" {{ {Pick(Targets)}, strip-prefix = on\n{Pick(Guards)} }}"]);

@@ -43,6 +43,9 @@ internal sealed class PathModel
             // It describes the servers beside it, so it does not follow a request to others.
             if (key != "" && keys.ContainsKey("to"))
                 keys.Remove("sticky");
+            // Only a path may have an empty guard.
+            foreach (var guard in keys.Where(each => key == "" && each is { Key: not "deny", Value: "[]" or "\"\"" }).ToList())
+                keys.Remove(guard.Key);
             return new Entry(key, regex, $"e{random.Next()}", keys);
         }
     }

@@ -91,7 +91,8 @@ public sealed class FastCgiTests : PhpTest
 
     [SkippableTheory]
     [InlineData("/a%20b/.x/y.php/z?q=%20", "SCRIPT_NAME=", "PATH_INFO=/a b/.x/y.php/z", "QUERY_STRING=q=%20", "SERVER_NAME=own")]
-    [InlineData("/app/x/../%2561%2fb", "SCRIPT_NAME=/app", "PATH_INFO=/%61/b", "SERVER_NAME=own", "HTTP_X_A=written")]
+    [InlineData("/app/x/../%2561/b", "SCRIPT_NAME=/app", "PATH_INFO=/%61/b", "SERVER_NAME=own", "HTTP_X_A=written")]
+    [InlineData("/app/%2561%2fb", "SCRIPT_NAME=/app", "PATH_INFO=/%61/b")]
     [InlineData("/app", "SCRIPT_NAME=/app", "PATH_INFO=", "HTTP_PROXY missing", "REMOTE_USER missing", "DOCUMENT_ROOT missing")]
     [InlineData("/app/", "PATH_INFO=/", "AUTH_TYPE missing")]
     [InlineData("/whole/x", "SCRIPT_NAME=", "PATH_INFO=/whole/x")]
