@@ -49,6 +49,7 @@ internal sealed partial class HowToSite : IDisposable
         var redirects = HowToPage.All.Single(page => page.Name == "route-requests").Blocks("text").Single();
         File.WriteAllText(Relocate("/etc/haactors/moved.map"), redirects);
         // The default certificates replace those from a public CA.
+        _node.Environment.Add($"SSL_CERT_FILE={_ca.CaFile}");
         File.WriteAllText(_node.Config, $"""
             ha.site-defaults.certificate = ["{Relocate("/etc/haactors/certs")}", "{Relocate("/etc/letsencrypt/live")}"]
             include "{Config}"
@@ -69,8 +70,8 @@ internal sealed partial class HowToSite : IDisposable
         Shell.Run(
             "openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=server",
             "-addext", "subjectAltName=DNS:shop.example.com", "-out", selfSigned, "-keyout", $"{selfSigned}.key");
-        Shell.Start($"{LabNetwork.StateFolder}/servers.log", "ip", "netns", "exec", servers, "/usr/bin/python3", script, socket, selfSigned)
-            .Dispose();
+        string[] arguments = [script, socket, selfSigned, Relocate("/etc/haactors/fullchain.pem")];
+        Shell.Start($"{LabNetwork.StateFolder}/servers.log", "ip", ["netns", "exec", servers, "/usr/bin/python3", .. arguments]).Dispose();
         Poll.Until(() => File.Exists(socket), StartTimeout, "the stand-in servers listen (they need python3-grpcio)");
     }
 

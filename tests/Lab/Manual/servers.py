@@ -1,6 +1,6 @@
 """Stand-ins for the servers of the how-to pages. The server at 10.0.0.2N is named sN.
 
-The arguments are the path of a Unix socket, and a self-signed certificate whose key is in FILE.key.
+The arguments are the path of a Unix socket, a self-signed certificate, and the mail servers' certificate. Each key is in FILE.key.
 """
 import socket
 import socketserver
@@ -11,6 +11,9 @@ from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler
 
 import grpc
+
+LMTP_PORT = 24
+MAIL_TLS_PORTS = (10993, 10995)
 
 
 def read_proxy_header(stream):
@@ -65,12 +68,18 @@ class ProxiedWeb(Web):
         self.respond(200, f"{self.client}\n")
 
 
-class Mail(socketserver.StreamRequestHandler):
+class Mail(socketserver.BaseRequestHandler):
     def handle(self):
-        read_proxy_header(self.rfile)
-        self.wfile.write(self.greeting + b"\r\n")
-        for line in self.rfile:
-            self.wfile.write(self.reply(line.split()) + b"\r\n")
+        connection = self.request
+        port = connection.getsockname()[1]
+        if port != LMTP_PORT:
+            # Unbuffered, because a TLS handshake may follow.
+            read_proxy_header(connection.makefile("rb", 0))
+        if port in MAIL_TLS_PORTS:
+            connection = mail_context.wrap_socket(connection, server_side=True)
+        connection.sendall(self.greeting + b"\r\n")
+        for line in connection.makefile("rb"):
+            connection.sendall(self.reply(line.split()) + b"\r\n")
 
 
 class Smtp(Mail):
@@ -101,7 +110,11 @@ rpc.add_insecure_port("0.0.0.0:50051")
 rpc.start()
 
 socketserver.TCPServer.request_queue_size = 128
-for port, handler in {8080: Web, 8081: ProxiedWeb, 9091: Web, 10025: Smtp, 10587: Smtp, 10143: Imap, 10110: Pop3}.items():
+mail_context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+mail_context.load_cert_chain(sys.argv[3], sys.argv[3] + ".key")
+web = {8080: Web, 8081: ProxiedWeb, 9091: Web}
+mail = {LMTP_PORT: Smtp, 10025: Smtp, 10587: Smtp, 10143: Imap, 10993: Imap, 10110: Pop3, 10995: Pop3}
+for port, handler in (web | mail).items():
     threading.Thread(target=socketserver.ThreadingTCPServer(("", port), handler).serve_forever).start()
 context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
 context.load_cert_chain(sys.argv[2], sys.argv[2] + ".key")

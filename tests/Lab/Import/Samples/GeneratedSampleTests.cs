@@ -64,8 +64,8 @@ public sealed partial class GeneratedSampleTests
         var control = TwinProxies.Write("control.cfg", string.Join('\n', [.. Format(setups, HaproxyAddress), .. Servers, ""]));
         var log = TwinProxies.PathOf("haproxy.log");
         using var haproxy = Shell.Start(log, "ip", "netns", "exec", LabNetwork.NamespaceOf(Host), "haproxy", "-f", control);
-        // Each thread would have its own turn of the servers.
-        new LabCluster(node).Start(settings, _ => "ha.node.threads = 1");
+        // Each thread would have its own turn of the servers. Imported statistics are forwarded to the pages' address.
+        new LabCluster(node).Start(settings, _ => "ha.node.threads = 1\nha.admin.http.bind = \"127.0.0.1:27099\"");
 
         var documented = ReadDocumentedDifferences(warnings);
         List<string> differences = [];
