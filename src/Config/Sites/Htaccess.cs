@@ -139,7 +139,7 @@ public sealed partial class Htaccess
         {
             if (!hasCondition && !scope.IsConditional && pattern is "^" or "." or ".*" or "^.*" or "^.*$" or "(.*)" or "^(.*)$")
                 access.IsAlwaysClosed = true;
-            else
+            else if (!HiddenName().IsMatch(pattern))
                 UnfollowedLines.Add(number);
         }
     }
@@ -149,6 +149,10 @@ public sealed partial class Htaccess
 
     [GeneratedRegex(@"[\[,](f|forbidden|g|gone|r(edirect)?=4\d\d)[,\]]")]
     private static partial Regex RefusingFlag();
+
+    /// <summary>A pattern for one name that begins with a dot, such as .git. A site hides those anyway.</summary>
+    [GeneratedRegex(@"^(\^|\^?/)\\\.\w+[/$]?$")]
+    private static partial Regex HiddenName();
 
     /// <param name="NeedsAll">True inside RequireAll. Elsewhere, one Require line suffices.</param>
     private sealed record Scope(Access Access, bool IsConditional, bool NeedsAll);

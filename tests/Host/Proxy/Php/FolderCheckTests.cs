@@ -49,6 +49,9 @@ public sealed class FolderCheckTests : PhpTest
     [InlineData("Require ip 192.0.2.1", true)]
     [InlineData("Order deny,allow\nDeny from all\nAllow from 192.0.2.1", true)]
     [InlineData("RewriteRule ^config/ - [R=404,L]", true)]
+    [InlineData("RedirectMatch 404 /\\.git", false)]
+    [InlineData("RedirectMatch 404 \\.sql$", true)]
+    [InlineData("RedirectMatch 404 /\\.git|/config", true)]
     [InlineData("<FilesMatch \"^(?!index)\">\nRequire all denied\n</FilesMatch>", true)]
     public void Refusal_that_a_php_site_cannot_follow_is_named(string rules, bool isNamed)
     {
