@@ -60,23 +60,20 @@ internal unsafe partial struct CountingAllocator
         return Count(resized, counter);
     }
 
+    // These calls keep their GC transition. Without it, the JIT polls for a collection after a short callback has left managed mode.
+    // The thread then returns to the library in managed mode, and the next callback ends the process.
     [LibraryImport(FileDescriptor.Libc)]
-    [SuppressGCTransition]
     private static partial nint malloc(nuint size);
 
     [LibraryImport(FileDescriptor.Libc)]
-    [SuppressGCTransition]
     private static partial nint calloc(nuint count, nuint size);
 
     [LibraryImport(FileDescriptor.Libc)]
-    [SuppressGCTransition]
     private static partial nint realloc(nint block, nuint size);
 
     [LibraryImport(FileDescriptor.Libc)]
-    [SuppressGCTransition]
     private static partial void free(nint block);
 
     [LibraryImport(FileDescriptor.Libc)]
-    [SuppressGCTransition]
     private static partial nint malloc_usable_size(nint block);
 }
