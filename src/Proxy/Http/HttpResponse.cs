@@ -7,7 +7,6 @@ using HaActors.Proxy.FastCgi;
 using HaActors.Proxy.Messages;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Relay;
-using HaActors.Proxy.Scheduling;
 
 namespace HaActors.Proxy.Http;
 
@@ -52,15 +51,12 @@ internal enum ResponseState
 /// Forwards a server's response to the client: the rewritten head, then the body. Reused for successive responses. Used only on the loop's
 /// thread.
 /// </summary>
-internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exchange exchange, RequestAccounting accounting)
+internal sealed partial class HttpResponse(HttpSession session, HttpRequest request, Exchange exchange, RequestAccounting accounting)
 {
     public const string MalformedChunk = "the chunked encoding of the body is malformed";
 
     // The interim responses to process before yielding to other sessions. A server could send them endlessly.
     private const int TurnsBeforeYield = 8;
-
-    // The bytes of a head of the node's own, after rules have changed it.
-    private const int MaxOwnHead = 16 * 1024;
 
     private PendingInput _pending = new(session.Client.Loop);
     private ResponseSpool? _spool;
@@ -193,57 +189,6 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         }
     }
 
-    /// <summary>Sends the message with which a stage has responded. Returns false if its head is too large.</summary>
-    public bool TrySendMessage()
-    {
-        if (Context.Response.Kind == LocalResponseKind.AsServer)
-            return TrySendAsServer();
-        var message = Context.Outgoing;
-        var headLength = HeadLengthOf(message);
-        ClientKeepAlive = CanKeepClient;
-        var writer = new HeadWriter(Loop.Memory.HeadBuffer);
-        writer.Add(message[..(headLength - 2)]);
-        Context.AddSiteHeaders(message);
-        writer.Add(Loop.Messages.Date.GetIfMissing(message, Context.ResponseHeaders.All, Loop.Now));
-        writer.Add(Context.ResponseHeaders.All);
-        WriteConnectionHeaders(ref writer);
-        writer.Add("\r\n"u8);
-        if (!writer.Overflowed)
-            SendLocal(writer.Written, message[headLength..], Context.Response.Content);
-        return !writer.Overflowed;
-    }
-
-    /// <summary>Sends 100 Continue in place of a server.</summary>
-    public void SendContinue()
-    {
-        Body.BeginContent(default, session.Client);
-        Body.Deliver(default, "HTTP/1.1 100 Continue\r\n\r\n"u8);
-    }
-
-    /// <summary>Adds the persistence cookie to the headers of an error page that replaces the file which a server has named.</summary>
-    public void BindToRedirectingServer()
-    {
-        if (request.Context?.Redirect?.Server is not { Backend.Cookie: { } cookie } server)
-            return;
-        var writer = new HeadWriter(Loop.Memory.HeadBuffer);
-        // The search for the application's cookie skips a status line.
-        writer.Add((byte)'\n');
-        writer.Add(Context.ResponseHeaders.All);
-        cookie.WriteSetCookie(ref writer, request.CookieServer, server, ref accounting.Record, Context.Head, Context.Bytes);
-        if (writer.Overflowed || writer.Length > Loop.Memory.BufferSize)
-            return;
-        Context.ResponseHeaders.Truncate(0);
-        Context.ResponseHeaders.TryAppend(writer.Written[1..]);
-    }
-
-    /// <summary>Sends a complete response after which the client connection closes.</summary>
-    public void SendErrorPage(ReadOnlySpan<byte> page)
-    {
-        ClientKeepAlive = false;
-        var headLength = HeadLengthOf(page);
-        SendLocal(page[..headLength], page[headLength..], default);
-    }
-
     public void Release()
     {
         _pending.Clear();
@@ -251,8 +196,6 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         _uncounted = default;
         Body.Release();
     }
-
-    private static int HeadLengthOf(ReadOnlySpan<byte> message) => message.IndexOf("\r\n\r\n"u8) + 4;
 
     /// <summary>Counters and limits see the size before compression, whether or not a stored copy exists.</summary>
     private long TakeContentCount()
@@ -263,59 +206,6 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         var content = _uncounted.Content * moved / _uncounted.Copy;
         _uncounted = (_uncounted.Copy - moved, _uncounted.Content - content);
         return content;
-    }
-
-    private bool TrySendAsServer(bool isErrorPage = false)
-    {
-        var head = Loop.Messages.Response;
-        var bytes = Loop.Memory.Input;
-        if (!Context.Outgoing.TryCopyTo(bytes) || head.Parse(bytes[..Context.Outgoing.Length], request.IsHead) != HeadError.None)
-            return false;
-        // The cache stores the server's own body.
-        if (head.Status >= 400 && Context.Cache.Result != CacheResult.None && !isErrorPage && Context.ReplacedServer is null
-            && ServerErrorPages.TryRespond(Context, head, bytes))
-        {
-            return TrySendAsServer(isErrorPage: true);
-        }
-
-        var response = new ResponseEditor(head, bytes, Loop.Memory.HeadBuffer);
-        var contentLength = head.ContentLength;
-        if (RewriteFinalHead(null, ref response) is not { } framing)
-            return response.IsReplaced && TrySendMessage();
-        if (head.Body == BodyKind.Length && head.ContentLength != contentLength)
-            _uncounted = (head.ContentLength, contentLength);
-        if (head.Body == BodyKind.None)
-            Body.BeginContent(default, session.Client);
-        else
-            Body.BeginContent(Context.Response.Content, session.Client, Context.ContentSource);
-        Body.SetOutput(framing, Context.ResponseFilters);
-        Body.DeliverContent(response.Writer.Written);
-        exchange.CountBytes(0, head.Length);
-        return true;
-    }
-
-    private void SendLocal(ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlyMemory<byte> content)
-    {
-        if (request.Context is { HasBegun: true } context && OwnResponseRules.Exist(context))
-            DeliverLocal(OwnResponseRules.Apply(context, head, Loop.Messages.Response, stackalloc byte[MaxOwnHead]), body, content);
-        else
-            DeliverLocal(head, body, content);
-    }
-
-    private void DeliverLocal(ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlyMemory<byte> content)
-    {
-        if (request.IsHead)
-        {
-            body = default;
-            content = default;
-        }
-
-        Release();
-        session.Client.Channel?.Describe(new ResponseTraits(ResponseUse.Other, body.Length + content.Length, ReadAhead: null));
-        Body.BeginContent(content, session.Client);
-        Body.IsLast = !ClientKeepAlive;
-        Body.Deliver(body, head);
-        exchange.CountBytes(0, head.Length + body.Length);
     }
 
     private ResponseState OnFinalHead(ServerConnection server, ResponseHead head, ReadOnlySpan<byte> bytes)
@@ -512,16 +402,6 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
     private bool FollowsBufferingHeader =>
         Context.BackendRules?.FollowsBufferingHeader ?? exchange.Backend!.Settings.Http.FollowsBufferingHeader != false;
 
-    private void DescribeToStream(ResponseHead head, ReadOnlySpan<byte> bytes, BodyKind framing, bool hasServer)
-    {
-        if (session.Client.Channel is not { } stream)
-            return;
-        var length = framing == BodyKind.Length ? head.ContentLength : 0;
-        var isSmall = framing == BodyKind.None || length is > 0 and <= SendQueue.SmallSize;
-        var use = isSmall ? ResponseUse.Other : BrowserContent.UseOf(Context, head, bytes);
-        stream.Describe(new ResponseTraits(use, length, hasServer && !isSmall ? Spool.ReadAhead : null));
-    }
-
     private void StartFinisher(Pump? upload, bool isAbandoned) =>
         new ScriptFinisher(Loop, upload, accounting.DescribeOrigin(Context.Id.GetOrCreate()))
         {
@@ -529,91 +409,4 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
             Former = isAbandoned ? new FormerClient(session) : null,
             Abandonment = isAbandoned ? Abandonment.Of(request, exchange) : Abandonment.Closing,
         }.TakeOver(exchange);
-
-    /// <param name="server">Null if a stage responds in place of a server.</param>
-    /// <returns>The framing of the body for the client, or null if the head does not fit or a rule has replaced the response.</returns>
-    private BodyKind? RewriteFinalHead(LoopServer? server, ref ResponseEditor response)
-    {
-        RunStages(server ?? Context.ReplacedServer, ref response);
-        if (response.IsReplaced)
-        {
-            accounting.OnRuleResponse(Context.Response.Status);
-            return null;
-        }
-
-        var framing = SelectFraming(ref response);
-        DescribeToStream(response.Head, response.Bytes, framing, hasServer: server is not null);
-        ClientKeepAlive = framing != BodyKind.UntilClose && CanKeepClient;
-        return TryCompleteHead(server, ref response) ? framing : null;
-    }
-
-    private void RunStages(LoopServer? server, ref ResponseEditor response)
-    {
-        response.Writer.Add("HTTP/1.1"u8);
-        response.Writer.Add(response.Head.StatusLine(response.Bytes)[8..]);
-        response.Writer.Add("\r\n"u8);
-        Context.ServerName = server?.Name;
-        Loop.Pipeline.OnResponse(Context, ref response);
-    }
-
-    /// <summary>Determines how the client recognizes the end of the body, and adjusts the headers that declare it.</summary>
-    private BodyKind SelectFraming(ref ResponseEditor response)
-    {
-        var head = response.Head;
-        var losesLength = head.Body == BodyKind.Length && Context.ResponseFilters.ChangesLength;
-        if (losesLength)
-            head.DropFields(FieldName.ContentLength);
-        if (Context.Head.IsHttp10)
-        {
-            // RFC 9112 section 6.1: never send Transfer-Encoding to an HTTP/1.0 client, even in a response without a body.
-            head.DropFields(FieldName.TransferEncoding);
-            return losesLength || head.Body == BodyKind.Chunked ? BodyKind.UntilClose : head.Body;
-        }
-
-        if (!losesLength)
-            return head.Body;
-        response.Writer.Add("Transfer-Encoding: chunked\r\n"u8);
-        return BodyKind.Chunked;
-    }
-
-    /// <returns>False if the head does not fit.</returns>
-    private bool TryCompleteHead(LoopServer? server, ref ResponseEditor response)
-    {
-        ref var writer = ref response.Writer;
-        var head = response.Head;
-        server ??= Context.Redirect?.Server ?? Context.ReplacedServer;
-        var cookie = head.IsInterim ? null : server?.Backend.Cookie;
-        cookie?.DropFromResponse(response.Bytes, head);
-        if (Context.Site is not null)
-            AltSvc.DropFrom(head, response.Bytes);
-        writer.AddFields(response.Bytes, head);
-        if (!head.HasDate && !head.IsInterim && response.Changes is not { SetsDate: true })
-            writer.Add(Loop.Messages.Date.Get(Loop.Now));
-        if (response.Changes is { } changes)
-            writer.Add(changes.Headers.All);
-        if (!head.IsInterim)
-            writer.Add(Context.ResponseHeaders.All);
-        cookie?.WriteSetCookie(ref writer, request.CookieServer, server!, ref accounting.Record, Context.Head, Context.Bytes);
-        if (Context.Waiting.Room is not null && head.Status >= 200)
-            PassIssuer.AddPasses(Context, exchange, head.Status, ref writer);
-        if (AdvertisesUpgrade(head))
-            writer.Add("Connection: upgrade\r\n"u8);
-        if (head.Status != 101 && !head.IsInterim)
-            WriteConnectionHeaders(ref writer);
-        writer.Add("\r\n"u8);
-        return !writer.Overflowed && response.Changes is not { Failed: true };
-    }
-
-    private void WriteConnectionHeaders(scoped ref HeadWriter writer)
-    {
-        if (session.Frontend.QuicBinds.Count > 0)
-            AltSvc.Write(ref writer, session, Context);
-        if (!ClientKeepAlive)
-            writer.Add("Connection: close\r\n"u8);
-        else if (Context.Head.IsHttp10)
-            writer.Add("Connection: keep-alive\r\n"u8);
-    }
-
-    // A 426 response lists the supported protocols in Upgrade (RFC 9110 section 15.5.22).
-    private static bool AdvertisesUpgrade(ResponseHead head) => head.Status is 101 or 426;
 }

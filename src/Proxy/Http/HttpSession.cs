@@ -7,7 +7,6 @@ using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Frontends;
-using HaActors.Proxy.Http2;
 using HaActors.Proxy.Messages;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Relay;
@@ -30,27 +29,10 @@ namespace HaActors.Proxy.Http;
 /// <item>Lingering, on close or timeout: Free.</item>
 /// </list>
 /// </remarks>
-internal class HttpSession : Session, IPipelineClient
+internal partial class HttpSession : Session, IPipelineClient
 {
     // The consecutive requests of one client to process before yielding to other sessions.
     private const int TurnsBeforeYield = 8;
-
-    // How long to keep reading from a client that got its response before it finished sending. Closing immediately would send an RST, which
-    // can overtake the response (RFC 9112 section 9.6).
-    private const long LingerMilliseconds = 2000;
-
-    // An upload that has already been responded to is discarded while it pauses no longer than this (nginx: lingering_timeout), but not
-    // endlessly. Many clients read the response only after they have sent the whole body.
-    private const long MaxUploadPauseMilliseconds = 5000;
-    private const long MaxDiscardMilliseconds = 10 * 60 * 1000;
-    private const long MaxDiscardBytes = 1L << 30;
-
-    private const long IdleGraceMilliseconds = 500;
-
-    // The idle timeout of a site's clients during a drain. An active client sends a request earlier, and is told to close in the response.
-    private const long DrainIdleMilliseconds = 4500;
-
-    private const long MaxStreamSilenceMilliseconds = 1000;
 
     // How long a request to PHP outlasts its HTTP/2 or HTTP/3 connection, to reach its script.
     private const long ScriptStartMilliseconds = 1000;
@@ -180,51 +162,6 @@ internal class HttpSession : Session, IPipelineClient
             End(_outcome, abort: false);
         else
             Process();
-    }
-
-    /// <summary>
-    /// A short delay lets a request that is already in flight arrive. That request is served, and its response announces that the
-    /// connection will close. A refused client is closed at once, unless its first request is still due, which gets 421.
-    /// </summary>
-    public override void CloseWhenIdle()
-    {
-        if (_phase == Phase.Streams)
-            _streams!.BeginShutdown();
-        else if (_phase != Phase.Idle || _headBegun)
-            return;
-        else if (Admission == AdmissionState.Refused && _requests > 0)
-            StartLingering(SessionOutcome.ClientClosed);
-        else if (Admission != AdmissionState.Refused)
-            _deadline = Math.Min(_deadline, Loop.Now + IdleGraceMilliseconds);
-        ArmTimer();
-    }
-
-    public override void OnDrain()
-    {
-        if (_phase == Phase.Streams)
-            _streams!.BeginShutdown();
-        else if (_phase == Phase.Idle && !_headBegun && _requests > 0)
-            _deadline = Math.Min(_deadline, Math.Max(Client.LastActive + DrainIdleMilliseconds, Loop.Now + IdleGraceMilliseconds));
-        ArmTimer();
-    }
-
-    public override void CloseIfIdleStream()
-    {
-        if (_phase is not (Phase.Tunnel or Phase.Transaction) || !_transaction.Response.IsEndless || Wait != SessionWait.None)
-            return;
-        // A slow client may still be receiving earlier data.
-        if (Client.PollSendProgress() && Client.Undelivered > 0)
-            Client.LastActive = Loop.Now;
-        if (Loop.Now - WaitingSince >= MaxStreamSilenceMilliseconds)
-            End(SessionOutcome.Killed, abort: false);
-    }
-
-    public override bool TryCloseIdle()
-    {
-        if (_phase is not (Phase.Idle or Phase.Streams) || Sockets.UnacknowledgedBytes(Client.Fd) > 0)
-            return false;
-        End(SessionOutcome.ClientClosed, abort: false);
-        return true;
     }
 
     public override void FollowReload(HashSet<LoopFrontend> needed)
@@ -396,65 +333,6 @@ internal class HttpSession : Session, IPipelineClient
         return _phase != Phase.Free;
     }
 
-    /// <summary>Switches to HTTP/2 if the client's first line or ALPN selects it.</summary>
-    private bool TryStartHttp2(int available)
-    {
-        var received = Loop.Memory.Input[..available];
-        var isSelected = received.StartsWith("PRI * HTTP/2.0\r\n"u8) || Client.NegotiatedProtocol.SequenceEqual("h2"u8);
-        if (!isSelected || !Client.Protocol.IsPersistent)
-            return false;
-        _phase = Phase.Streams;
-        _deadline = long.MinValue;
-        _transaction.Request.Unread.Clear();
-        (_streams = Loop.Http2Clients.Rent()).Begin(this, received);
-        return true;
-    }
-
-    /// <summary>Reads frames. Each request in them becomes a separate session.</summary>
-    private bool ProcessHttp2()
-    {
-        switch (_streams!.Read())
-        {
-            case FrameReadResult.Waiting when _streams.IsDrained:
-                return EndHttp2(SessionOutcome.ClientClosed);
-            case FrameReadResult.Yielded:
-                ScheduleResume();
-                break;
-            case FrameReadResult.Ended:
-                OnHttp2Closed(SessionOutcome.ClientClosed);
-                break;
-            case FrameReadResult.Broken:
-                OnHttp2Closed(SessionOutcome.ClientReset);
-                break;
-            case FrameReadResult.Failed:
-                return EndHttp2(SessionOutcome.BadRequest);
-        }
-
-        return false;
-    }
-
-    public override void KeepStreamsUntil(long deadline)
-    {
-        if (_phase == Phase.Streams)
-            _deadline = deadline;
-    }
-
-    private void OnHttp2Closed(SessionOutcome outcome)
-    {
-        _outcome = outcome;
-        if (_streams!.StreamCount > 0 && Loop.Now < _deadline)
-            _phase = Phase.Departed;
-        else
-            End(outcome, abort: outcome == SessionOutcome.ClientReset);
-    }
-
-    /// <summary>Sends GOAWAY and lingers. Closing immediately could send an RST that overtakes the frame.</summary>
-    private bool EndHttp2(SessionOutcome outcome)
-    {
-        _streams!.End();
-        return StartLingering(outcome);
-    }
-
     private void OnClientClosed(bool isBroken)
     {
         if (isBroken && Client.TlsHandshakeFailed)
@@ -513,30 +391,6 @@ internal class HttpSession : Session, IPipelineClient
                 End(_transaction.Outcome, abort: _transaction.Next == AfterTransaction.Reset);
                 return false;
         }
-    }
-
-    private bool StartLingering(SessionOutcome outcome)
-    {
-        Client.ShutdownSend();
-        Client.LastActive = Loop.Now;
-        _discarded = 0;
-        (_phase, _outcome) = (Phase.Lingering, outcome);
-        _deadline = Loop.Now + Math.Min(LingerMilliseconds, Frontend.ClientTimeout);
-        return true;
-    }
-
-    /// <summary>Discards input from a client that already has its response, until the client closes.</summary>
-    private bool Linger()
-    {
-        var isClosed = Client.DiscardInput(out var count);
-        _discarded += count;
-        if (_discarded > MaxDiscardBytes)
-            _deadline = Math.Min(_deadline, Loop.Now + LingerMilliseconds);
-        if (isClosed)
-            End(_outcome, abort: false);
-        else if (Client.Readable)
-            ScheduleResume();
-        return false;
     }
 
     private bool EndIfFinished(SessionOutcome? outcome)

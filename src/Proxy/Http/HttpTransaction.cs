@@ -4,12 +4,10 @@ using HaActors.Proxy.Backends;
 using HaActors.Proxy.Compressors;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Failures;
-using HaActors.Proxy.Folders;
 using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Messages;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Relay;
-using HaActors.Proxy.Rules;
 
 namespace HaActors.Proxy.Http;
 
@@ -30,7 +28,7 @@ namespace HaActors.Proxy.Http;
 /// <item>Any phase: Responding with an error page on Fail; Ended when the response is complete or on Abort.</item>
 /// </list>
 /// </remarks>
-internal sealed class HttpTransaction : IExchangeOwner
+internal sealed partial class HttpTransaction : IExchangeOwner
 {
     // HTML that is still open this long after its head is taken for a stream, such as a live log.
     private const int MaxPageMilliseconds = 10_000;
@@ -196,75 +194,6 @@ internal sealed class HttpTransaction : IExchangeOwner
         return _phase == TransactionPhase.Ended;
     }
 
-    /// <summary>Handles the deadline. Call <see cref="Process"/> afterwards for the resulting state.</summary>
-    public void OnTimeout()
-    {
-        if (_phase == TransactionPhase.Tarpit)
-            Fail(Context.Response.Status, Context.Response.Outcome);
-        else if (_phase == TransactionPhase.Suspended)
-            Fail(503, SessionOutcome.NoResources);
-        else if (Deadlines.Replacement < Deadlines.OfPhase)
-            Fail(504, _phase == TransactionPhase.Connecting ? SessionOutcome.ConnectTimeout : SessionOutcome.ServerTimeout);
-        // Process reviews the request's position in the queue.
-        else if (_phase == TransactionPhase.Connecting)
-            return;
-        else if (Deadlines.Overdue < Math.Min(Deadlines.OfClient, Deadlines.OfServer))
-            _attempts.OnOverdue(Exchange.Failover!, Deadlines.AwaitsUpload);
-        else if (Deadlines.OfClient <= Deadlines.OfServer)
-            OnClientTimeout();
-        else
-            _attempts.OnServerTimeout();
-    }
-
-    /// <summary>Sends an error response, after which the client connection closes.</summary>
-    /// <param name="retryAfter">The Retry-After value in seconds; 0 omits the header.</param>
-    public void Fail(int status, SessionOutcome outcome, int retryAfter = 0)
-    {
-        if (Response.Body.IsBlocked)
-        {
-            // An interim response is partly sent, so no other response can follow.
-            Abort(outcome);
-            return;
-        }
-
-        if (status >= 500 && Request.Context?.Interceptor?.TryReplaceFailure() == true)
-        {
-            if (outcome == SessionOutcome.ServerTimeout)
-                Client.Loop.Layers.Get<BackgroundRequests>().TakeOver(_session, Request, Response, Exchange);
-            if (outcome == SessionOutcome.ServerTimeout && HasServerWholeRequest)
-                KeepSlot(Abandonment.Of(Request, Exchange));
-            Exchange.Release();
-            SendReplacement(status, outcome);
-            return;
-        }
-
-        Accounting.Fail(status, Phase);
-        Response.FinishUpload();
-        Exchange.Release();
-        Outcome = outcome;
-        // A limit refuses a site's request before its backend is selected.
-        var isOverLimit = Accounting.LimitDecision.Blocks && Request.Context is { Site: not null };
-        var page = Http.GetErrorPage(status, Exchange.Backend ?? (isOverLimit ? Context.Rules.Backend as LoopBackend : null));
-        if (page.IsEmpty)
-        {
-            Abort(outcome, AfterTransaction.Close);
-            return;
-        }
-
-        var memory = Client.Loop.Memory;
-        ref var id = ref Request.Context is null ? ref Accounting.Record.Id : ref Context.Id;
-        if (Http.RequestIdHeader.Length > 0)
-            page = ErrorResponses.WithRequestId(page, status, Http.RequestIdHeader, ref id, memory.InputWithMargin);
-        Response.BindToRedirectingServer();
-        if (status == 503 && Request.Context is { Waiting.MayGetPage: true })
-            Client.Loop.Messages.WaitingRoom.AddRefresh(Context, Exchange, page);
-        Request.Context?.AddSiteHeaders(page);
-        var added = Request.Context is null ? default : Context.ResponseHeaders.All;
-        var date = status < 500 ? Client.Loop.Messages.Date.GetIfMissing(page, added, Client.Loop.Now) : default;
-        Response.SendErrorPage(ErrorResponses.WithHeaders(page, added, date, retryAfter, memory.HeadBuffer));
-        OnResponseStarted();
-    }
-
     /// <summary>Cleans up when the session ends, in any state.</summary>
     public void End(SessionOutcome outcome, SessionPhase phase)
     {
@@ -344,153 +273,6 @@ internal sealed class HttpTransaction : IExchangeOwner
             return ServerWork.None;
         var isPage = Exchange.Backend is { ServerCount: > 1 } && !Request.IsSubrequest && BrowserContent.RequestsPage(Context);
         return isPage ? ServerWork.Page : ServerWork.Request;
-    }
-
-    private void Route()
-    {
-        if (Context.Redirect is not null)
-        {
-            SendRedirectedFile();
-            return;
-        }
-
-        var result = Client.Loop.Pipeline.Run(Context);
-        Exchange.Backend = Context.SubrequestBackend ?? Context.Backend;
-        Accounting.Route = Context.Backend ?? (LoopBackend?)Context.Rules.Backend;
-        Accounting.SkipsLog = Context.SkipsLog;
-        if (result == StageResult.Continue)
-            SendToBackend();
-        else if (result == StageResult.Respond)
-            Respond(Context.Response);
-        else if (Context.SubrequestBackend is not null)
-            SendSubrequest();
-        else if (Context.BodyBufferSize > 0 && !Request.IsBuffered)
-            BeginBuffering();
-        else
-            _phase = TransactionPhase.Suspended;
-    }
-
-    private void SendRedirectedFile()
-    {
-        if (Client.Loop.Layers.Get<RedirectResponder>().Continue(Context) == StageResult.Suspend)
-            _phase = TransactionPhase.Suspended;
-        else if (Context.Response.Kind == LocalResponseKind.ErrorPage)
-            Fail(Context.Response.Status, Context.Response.Outcome);
-        else
-            SendMessage();
-    }
-
-    private void BeginBuffering()
-    {
-        _phase = TransactionPhase.Buffering;
-        Client.LastActive = Client.Loop.Now;
-        Request.BeginBuffering();
-        if (Request.Body.IsAllRead)
-            return;
-        if (!Context.Head.IsHttp10 && Context.Head.TryFind(FieldName.Expect, out _))
-            Response.SendContinue();
-        else if (_reuse.IsFirst)
-            Client.QuickAck();
-    }
-
-    private void BufferBody()
-    {
-        var isFilled = Request.FillBuffer(Exchange);
-        if (Request.Body.State == PumpState.SourceBroken || (Response.Body.IsBlocked && Response.Body.Run() == PumpState.SinkBroken))
-        {
-            Abort(SessionOutcome.ClientReset);
-        }
-        else if (isFilled && !Response.Body.IsBlocked)
-        {
-            _phase = TransactionPhase.Routing;
-            Route();
-        }
-    }
-
-    private void Respond(in LocalResponse response)
-    {
-        Accounting.LimitDecision = response.Limit;
-        Exchange.CountBytes(Request.TakeByteCount(), 0);
-        switch (response.Kind)
-        {
-            case LocalResponseKind.ErrorPage:
-                Fail(response.Status, response.Outcome, response.Limit.RetryAfter);
-                return;
-            case LocalResponseKind.Tarpit:
-                _phase = TransactionPhase.Tarpit;
-                return;
-            case LocalResponseKind.Reset:
-                Abort(response.Outcome);
-                return;
-            case LocalResponseKind.UnloggedMessage:
-                Accounting.Discard();
-                break;
-        }
-
-        Accounting.Record.IsLocal = true;
-        SendMessage();
-    }
-
-    /// <summary>Sends the response of the request's interceptor, after the server has been released.</summary>
-    private void SendReplacement(int replacedStatus, SessionOutcome replacedOutcome)
-    {
-        Accounting.OnReplaced(replacedStatus, replacedOutcome);
-        Outcome = SessionOutcome.ClientClosed;
-        Request.Upstream.Release();
-        Response.Release();
-        SendMessage();
-    }
-
-    private void SendWaitingPage()
-    {
-        Exchange.Release();
-        Client.Loop.Messages.WaitingRoom.Respond(Context, Exchange);
-        Accounting.IsWaitingPage = true;
-        Respond(Context.Response);
-    }
-
-    private void SendMessage()
-    {
-        Accounting.Record.Status = Context.Response.Status;
-        if (Response.TrySendMessage())
-            OnResponseStarted();
-        else
-            Fail(500, SessionOutcome.BadRequest);
-        if (Context.BackgroundReceiver is not null)
-            Client.Loop.Layers.Get<BackgroundRequests>().Start(Context);
-    }
-
-    private void SendToBackend()
-    {
-        // Before the head is rewritten, which may drop the cookie that is the key.
-        Exchange.FindStickyServer(Context.View(Context.ChangesIfAny));
-        if (Request.Serialize(ref Accounting.Record) is not 0 and var status)
-        {
-            Fail(status, SessionOutcome.BadRequest);
-            return;
-        }
-
-        // A client may hold back its body until the head is acknowledged (Nagle's algorithm).
-        if (_reuse.IsFirst && !Request.Body.IsAllRead)
-            Client.QuickAck();
-        Exchange.CountBytes(Request.TakeByteCount(), 0);
-        Accounting.OnForwarded();
-        if (Context.BackendRules is { PassCookie: not null })
-            Client.Loop.Messages.WaitingRoom.Prepare(Context, Exchange);
-        AcquireServer(isRepeatable: Context.Head.IsIdempotent && Request.Body.IsDrained);
-    }
-
-    private void SendSubrequest()
-    {
-        Request.BeginSubrequest();
-        Exchange.FindStickyServer(Context.View(Context.ChangesIfAny));
-        AcquireServer(isRepeatable: true);
-    }
-
-    private void AcquireServer(bool isRepeatable)
-    {
-        _phase = TransactionPhase.Connecting;
-        _attempts.Begin(isRepeatable);
     }
 
     private void ForwardRequest()
@@ -601,32 +383,12 @@ internal sealed class HttpTransaction : IExchangeOwner
         }
     }
 
-    private void OnClientTimeout()
-    {
-        if (Request.Upstream is { IsDone: false, IsAllRead: false } && !Response.Body.IsBlocked)
-            _session.Frontend.Counters.Add(FrontendCounter.BodyTimeouts, 1);
-        Interrupt(SessionOutcome.ClientTimeout, 408);
-    }
-
     /// <summary>Prepares to send the request on another connection.</summary>
     public void Rewind()
     {
         _phase = TransactionPhase.Connecting;
         Request.Upstream.Rewind();
         _session.ScheduleResume();
-    }
-
-    /// <summary>Ends a transaction that cannot continue, without harming a response that is already complete.</summary>
-    /// <param name="status">The error to send if no response has begun; 0 for none.</param>
-    public void Interrupt(SessionOutcome outcome, int status)
-    {
-        Outcome = outcome;
-        if (IsResponseComplete)
-            Finish();
-        else if (_phase is TransactionPhase.Buffering or TransactionPhase.AwaitingResponse && status != 0)
-            Fail(status, outcome);
-        else
-            Abort(outcome);
     }
 
     private void Finish()
@@ -681,14 +443,5 @@ internal sealed class HttpTransaction : IExchangeOwner
         // Only the release decides whether a response that was being stored is incomplete.
         if (context is not null)
             Accounting.Record.Cache = context.Cache;
-    }
-
-    /// <summary>Ends the transaction without sending anything more.</summary>
-    public void Abort(SessionOutcome outcome, AfterTransaction next = AfterTransaction.Reset)
-    {
-        _abortedIn = Phase;
-        _phase = TransactionPhase.Ended;
-        Outcome = outcome;
-        Next = next;
     }
 }
