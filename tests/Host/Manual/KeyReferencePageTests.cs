@@ -56,31 +56,42 @@ public sealed partial class KeyReferencePageTests
     public void Page_of_each_block_is_up_to_date() => Assert.All(Pages, page => AssertCurrent(
         $"keys/{page.Name}.md",
         $"{page.Subject} keys",
-        page.Blocks.SelectMany(block => Blocks[block]).Select(Describe).Prepend($"{Reloads} Guide: {LinkTo(page.Guide)}.")));
+        page.Entries.Select(entry => Describe(entry, page)).Prepend($"{Reloads} Guide: {LinkTo(page.Guide)}.")));
 
     [Fact]
     public void Every_key_of_sites_and_services_has_an_example_that_sets_it()
     {
         var keys = Pages.Where(page => page.Name is "sites" or "services")
-            .SelectMany(page => page.Blocks).SelectMany(block => Blocks[block]).Where(entry => !IsTopLevel(entry));
+            .SelectMany(page => page.Entries).Where(entry => !IsTopLevel(entry));
 
         Assert.All(keys, key => Assert.Matches($@"[ .]{key.Name}( =| \{{|\.)", KeyGuide.Find(key.Path)?.Example ?? "Add it to KeyGuide."));
     }
 
     private static bool IsTopLevel(KeyEntry entry) => entry.Path.Count('.') == 1;
 
-    private static string Describe(KeyEntry entry)
+    private static string Describe(KeyEntry entry, KeyPage page)
     {
+        var first = page.Entries.First(other => other.Name == entry.Name && other.Description == entry.Description);
+        var description = first == entry
+            ? Mention().Replace(Escape(entry.Description), mention => LinkMention(mention, entry))
+            : $"As [{first.Path}](#{AnchorOf(first)}).";
         List<string> parts =
         [
             $"{(IsTopLevel(entry) ? "##" : "###")} {entry.Path}",
-            Mention().Replace(Escape(entry.Description), mention => LinkMention(mention, entry)),
-            entry.IsBlock ? "" : entry.Properties.Replace("A reload applies a change.", "").TrimEnd(),
+            description,
+            entry.IsBlock ? "" : ImpliedProperty().Replace(entry.Properties, "").TrimEnd(),
         ];
         if (KeyGuide.Find(entry.Path) is { } guide)
-            parts.AddRange($"```hocon\n{guide.Example}\n```", $"Guide: {LinkTo(guide.Page)}.");
+        {
+            var link = LinkTo(guide.Page);
+            var isLinked = guide.Page == page.Guide || description.Contains(link, StringComparison.Ordinal);
+            parts.AddRange($"```hocon\n{guide.Example}\n```", isLinked ? "" : $"Guide: {link}.");
+        }
+
         return string.Join("\n\n", parts.Where(part => part.Length > 0));
     }
+
+    private static string AnchorOf(KeyEntry entry) => entry.Path.Replace(".", "").ToLowerInvariant();
 
     private static string LinkMention(Match mention, KeyEntry from)
     {
@@ -95,7 +106,7 @@ public sealed partial class KeyReferencePageTests
         if (target is null || target == from)
             return mention.Value;
         var page = Pages.Single(each => each.Blocks.Contains(block));
-        return $"[{mention.Value}]({page.Name}.md#{target.Path.Replace(".", "").ToLowerInvariant()})";
+        return $"[{mention.Value}]({page.Name}.md#{AnchorOf(target)})";
     }
 
     private static string LinkTo(string target)
@@ -108,5 +119,12 @@ public sealed partial class KeyReferencePageTests
     [GeneratedRegex(@"`[^`]*`|\bdocs/(?<page>[\w/-]+\.md)|(?<=[ (])(ha\.)?(?<key>[a-z-]+(\.[a-z0-9-]+)+|[a-z]+-defaults)")]
     private static partial Regex Mention();
 
-    private sealed record KeyPage(string Name, string Subject, string Guide, string[] Blocks);
+    /// <summary>The default shows the type, and the page's first sentence covers reloads.</summary>
+    [GeneratedRegex(@"^Type: \w+\. |A reload applies a change\.")]
+    private static partial Regex ImpliedProperty();
+
+    private sealed record KeyPage(string Name, string Subject, string Guide, string[] Blocks)
+    {
+        public IEnumerable<KeyEntry> Entries => Blocks.SelectMany(block => KeyReferencePageTests.Blocks[block]);
+    }
 }

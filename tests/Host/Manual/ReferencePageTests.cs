@@ -28,23 +28,32 @@ public sealed class ReferencePageTests
 
         - `NODE` is `HOST:PORT` or a socket file. The default is the local node: `/run/haactors/pbm.sock`, then `127.0.0.1:9110`.
         - `-o json` prints JSON with stable keys. `-o wide` prints the columns that a terminal omits.
+        - An argument can also be written as an option: `--node lb1` for `NODE`. Its entry names the option if that differs.
         - The [REST API](../operations/rest-api.md) takes the names of its options as parameters.
         - The program `pbm` runs it too, by group and name: `pbm config reload`. Both programs accept `-wait yes` for `--wait`.
 
         {CommandOverview.ExitStatuses}
         """;
 
+    private static readonly Command[] Commands = [.. CommandCatalog.Silent.Sections.SelectMany(CommandsOf)];
+
+    /// <summary>The options that many commands have with the same meaning. The page describes them once.</summary>
+    private static readonly HelpRow[] CommonOptions =
+    [
+        .. Commands.SelectMany(ListedOptionsOf).CountBy(row => row).Where(count => count.Value >= 5).Select(count => count.Key),
+    ];
+
     [Fact]
     public void Command_reference_page_is_up_to_date() => AssertCurrent(
         "commands.md",
         "Command reference",
         CommandCatalog.Silent.Sections.SelectMany(section => CommandsOf(section).Select(Describe).Prepend($"## {section.Title}"))
-            .Prepend(CommandSyntax));
+            .Prepend($"{CommandSyntax}\n\n## Common options\n\n{FormatList(CommonOptions)}"));
 
     [Fact]
     public void Man_page_of_haactors_is_up_to_date() => AssertManPageCurrent(
         "haactors.8",
-        from command in CommandCatalog.Silent.Sections.SelectMany(CommandsOf)
+        from command in Commands
         let row = HelpRow.Of(command)
         select FormatManEntry(row.Usage["haactors ".Length..], HelpRow.OfOptions(command).Select(option => option.Usage), row.Text));
 
@@ -73,24 +82,40 @@ public sealed class ReferencePageTests
     private static IEnumerable<Command> CommandsOf(CatalogSection section) =>
         section.Entries.SelectMany(entry => entry.Create().GetLeaves()).Where(command => command.Description is not null);
 
+    private static IEnumerable<HelpRow> ListedOptionsOf(Command command) =>
+        HelpRow.OfOptions(command).Where(row => !row.Usage.Contains("--output"));
+
     private static string Describe(Command command)
     {
         var (usage, text) = HelpRow.Of(command);
-        var rows = HelpRow.OfArguments(command).Concat(HelpRow.OfOptions(command)).Where(row => !row.Usage.Contains("--output"));
+        var heading = $"### {command.GetPath()}";
+        var definition = (command as RemoteCommand)?.Definition;
+        var fullName = definition?.ToString() ?? command.GetPath();
+        var isShort = fullName != command.GetPath();
+        if (isShort && Commands.Any(other => other.GetPath() == fullName))
+            return $"{heading}\n\nShort for [`{fullName}`](#{fullName.Replace(' ', '-')}).";
+
+        var arguments = HelpRow.OfArguments(command)
+            .Select(row => row with { Text = row.Text.Replace($" Also as --{row.Usage.ToLowerInvariant()}.", "") });
+        var options = ListedOptionsOf(command).ToList();
+        var common = string.Join(", ", options.Intersect(CommonOptions).Select(row => $"`{row.Usage.Split(' ')[0]}`"));
         List<string> parts =
         [
-            $"### {command.GetPath()}", $"`{usage}`", Escape(text),
-            string.Join('\n', rows.Select(row => $"- `{row.Usage}`: {Escape(row.Text)}")),
+            heading, $"`{usage}`", Escape(text), FormatList(arguments.Concat(options.Except(CommonOptions))),
+            common.Length == 0 ? "" : $"[Common options](#common-options): {common}.",
         ];
-        if (command is RemoteCommand { Definition: var definition })
+        if (definition is not null)
         {
             var api = new ApiOperation(definition);
-            var synonym = $"{definition}" == command.GetPath() ? "" : $"Short for `{definition}`. ";
+            var synonym = isShort ? $"Short for `{fullName}`. " : "";
             parts.Add($"{synonym}Access level: {definition.LevelText}. REST API: `{api.Method} {api.Path}`.");
         }
 
         return string.Join("\n\n", parts.Where(part => part.Length > 0));
     }
+
+    private static string FormatList(IEnumerable<HelpRow> rows) =>
+        string.Join('\n', rows.Select(row => $"- `{row.Usage}`: {Escape(row.Text)}"));
 
     private static string FormatManEntry(string name, IEnumerable<string> arguments, string description)
     {
