@@ -9,7 +9,7 @@ namespace HaActors.Import.Haproxy.Sections;
 /// <summary>
 /// Replaces HAProxy's statistics page and metrics exporter by the HaActors status pages. A section that has a login and serves nothing else
 /// becomes <c>admin.http</c>. Otherwise the status pages listen on loopback and generated backends forward to them, so that the section's
-/// binds, paths, logins and rules stay in force.
+/// binds, paths, logins and rules stay active.
 /// </summary>
 internal static class StatsImport
 {
