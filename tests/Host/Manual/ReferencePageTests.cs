@@ -28,7 +28,7 @@ public sealed class ReferencePageTests
 
         - `NODE` is `HOST:PORT` or a socket file. The default is the local node: `/run/haactors/pbm.sock`, then `127.0.0.1:9110`.
         - `-o json` prints JSON with stable keys. `-o wide` prints the columns that a terminal omits.
-        - An argument can also be written as an option: `--node lb1` for `NODE`. Its entry names the option if that differs.
+        - An argument can also be written as an option: `--vip main` for `VIP`. Its entry names the option if that differs.
         - The [REST API](../operations/rest-api.md) takes the names of its options as parameters.
         - The program `pbm` runs it too, by group and name: `pbm config reload`. Both programs accept `-wait yes` for `--wait`.
 
