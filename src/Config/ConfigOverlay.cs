@@ -51,8 +51,8 @@ internal sealed record ConfigOverlay(string Id, ConfigObject Written, ConfigObje
 
     public RootCopy? InternalRoot { get; init; }
 
-    /// <summary>Whether the file at an original path has a version that the cluster has replaced on purpose. Null if unknown.</summary>
-    public Func<string, bool>? WasReplaced { get; init; }
+    /// <summary>Whether the file at an original path needs a command, as the cluster has replaced it or a tool will apply it.</summary>
+    public Func<string, bool>? IsWithheld { get; init; }
 
     /// <summary>Takes the local keys from <paramref name="own"/> and all others from <paramref name="shared"/>.</summary>
     public static ConfigObject Merge(ConfigObject shared, ConfigObject own) =>

@@ -26,8 +26,8 @@ internal sealed class ConfigReadContext
     /// <summary>The files of the revision, by the path of the copy. Null without a revision.</summary>
     public ILookup<string, CopiedFile>? Copies { get; init; }
 
-    /// <inheritdoc cref="ConfigOverlay.WasReplaced"/>
-    public Func<string, bool>? WasReplaced { get; init; }
+    /// <inheritdoc cref="ConfigOverlay.IsWithheld"/>
+    public Func<string, bool>? IsWithheld { get; init; }
 
     /// <summary>For a reload: the certificates that stay in use if clients would refuse their changed files, by chain file.</summary>
     public IReadOnlyDictionary<string, TlsCertificate>? CertificatesInUse { get; init; }

@@ -33,6 +33,9 @@ public sealed record ConfigResult(
     /// <summary>The configuration from <c>config apply</c> that has replaced the cluster-wide keys of <see cref="Own"/>, or null.</summary>
     internal ConfigOverlay? Overlay { get; init; }
 
+    /// <inheritdoc cref="EarlierFiles.Lists"/>
+    internal IReadOnlyList<CopiedFile> EarlierLists { get; init; } = [];
+
     /// <summary>The source of the internal root. Null after a syntax error, or if the revision is unavailable.</summary>
     internal InternalCaReader? InternalCa { get; init; }
 
@@ -61,7 +64,8 @@ public sealed record ConfigResult(
     internal ImmutableArray<ConfigError> Undecided { get; init; } = [];
 
     /// <inheritdoc cref="ConfigReadContext.OriginalOf"/>
-    internal string OriginalOf(string file) => Overlay?.Files.FirstOrDefault(each => each.Copy == file)?.Original ?? file;
+    internal string OriginalOf(string file) =>
+        EarlierLists.Concat(Overlay?.Files ?? []).FirstOrDefault(each => each.Copy == file)?.Original ?? file;
 
     /// <summary>Turns the <see cref="Undecided"/> settings into errors.</summary>
     /// <param name="isKept">Selects those that stay as they are. Null for none.</param>
@@ -93,6 +97,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 
     private FindOverlay? _findOverlay;
     private ConfigDraft? _draft;
+    private EarlierFiles? _earlier;
 
     /// <summary>Returns a reader that replaces the shared keys of a file that enables <c>ha.admin.apply</c>.</summary>
     internal HaConfigReader WithOverlays(FindOverlay find) =>
@@ -100,6 +105,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         {
             _findOverlay = find,
             _draft = _draft,
+            _earlier = _earlier,
             RunningNode = RunningNode,
             CertificatesInUse = CertificatesInUse,
             OmitsUnusablePages = OmitsUnusablePages,
@@ -118,6 +124,13 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
     {
         var copy = (HaConfigReader)MemberwiseClone();
         copy._draft = draft;
+        return copy;
+    }
+
+    internal HaConfigReader WithEarlierFiles(EarlierFiles earlier)
+    {
+        var copy = (HaConfigReader)MemberwiseClone();
+        copy._earlier = earlier;
         return copy;
     }
 
@@ -217,15 +230,16 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
     private ConfigResult Read(ConfigDocument own, ConfigOverlay? overlay, IEnumerable<ConfigError> repeated, int revision)
     {
         overlay = overlay is not null && ApplyReader.IsEnabledIn(own.Root) ? overlay : null;
+        var effective = _earlier?.Relocate(own.Root) ?? own.Root;
         var (root, asWritten) = overlay is null
-            ? (own.Root, own.Root)
-            : (ConfigOverlay.Merge(overlay.Effective, own.Root), ConfigOverlay.Merge(overlay.Written, own.Root));
+            ? (effective, own.Root)
+            : (ConfigOverlay.Merge(overlay.Effective, effective), ConfigOverlay.Merge(overlay.Written, own.Root));
         var reading = new ConfigReadContext
         {
             Folder = own.Folder,
             Copies = overlay?.Files.ToLookup(file => file.Copy),
-            WasReplaced = overlay?.WasReplaced,
-            CertificatesInUse = CertificatesInUse,
+            IsWithheld = overlay?.IsWithheld,
+            CertificatesInUse = _earlier?.Certificates ?? CertificatesInUse,
             IsOffline = IsOffline,
             OmitsUnusablePages = OmitsUnusablePages,
         };
@@ -336,6 +350,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             Own = own,
             Expanded = new(() => ServiceEntries.AddRuleText(new SiteRuleText(sites).AddRules(root), tcpServices)),
             Overlay = overlay,
+            EarlierLists = _earlier?.Lists ?? [],
             InternalCa = reading.InternalCa,
             Files = [.. reading.Files],
             EntryCounts = reading.EntryCounts,

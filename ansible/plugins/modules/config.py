@@ -147,7 +147,7 @@ def main():
     if copied and result["ok"] and module.check_mode:
         report.append(f"This preview leaves out the new content of {copied}.")
     elif copied and result["ok"] and not differs:
-        # A node publishes a renewed certificate when it reloads.
+        # An earlier run or another node has published it.
         report = [f"The cluster has the new content of {copied}, and needs no further change."]
     report = [f"Fetched the cluster's {path}" for path in fetched] + [f"Removes {each}" for each in removed] + report
     report += [f"Warning: not reached: {name}" for name in result.get("unreached", [])]

@@ -119,9 +119,9 @@ internal static class CertificateFiles
     }
 
     /// <summary>Returns the certificate that is now in the files of <paramref name="origin"/>, if it is a usable renewal.</summary>
-    /// <param name="wasReplaced">See <see cref="ConfigOverlay.WasReplaced"/>.</param>
-    public static TlsCertificate? FindRenewal(TlsCertificate origin, Func<string, bool>? wasReplaced) =>
-        File.Exists(origin.ChainFile) && !IsCurrent(origin) && wasReplaced?.Invoke(origin.ChainFile) != true
+    /// <param name="isWithheld">See <see cref="ConfigOverlay.IsWithheld"/>.</param>
+    public static TlsCertificate? FindRenewal(TlsCertificate origin, Func<string, bool>? isWithheld) =>
+        File.Exists(origin.ChainFile) && !IsCurrent(origin) && isWithheld?.Invoke(origin.ChainFile) != true
         && Reload(origin, out _) is { } found
         && CertificateComparison.IsRenewal(found, origin, DateTime.UtcNow)
             ? found
@@ -139,7 +139,7 @@ internal static class CertificateFiles
         if (OriginalOf(loaded.ChainFile) is not { } chain)
             return loaded;
         var origin = loaded with { ChainFile = chain, KeyFile = OriginalOf(loaded.KeyFile) ?? loaded.KeyFile };
-        return (FindRenewal(origin, reading.WasReplaced) ?? loaded) with { Origin = origin };
+        return (FindRenewal(origin, reading.IsWithheld) ?? loaded) with { Origin = origin };
 
         string? OriginalOf(string file) => reading.Copies?[Path.GetFullPath(file)].FirstOrDefault()?.Original;
     }

@@ -31,9 +31,9 @@ internal sealed class CertificateService : IDisposable
     /// Installs the stored certificates before returning. Create this service before the frontends open, so that they start with their
     /// certificates.
     /// </summary>
-    /// <param name="wasReplaced">See <see cref="ConfigOverlay.WasReplaced"/>.</param>
+    /// <param name="isWithheld">See <see cref="ConfigOverlay.IsWithheld"/>.</param>
     public CertificateService(
-        Func<HostSettings> settings, NodeServices services, StateFile<string>? rootFingerprint, Func<string, bool> wasReplaced)
+        Func<HostSettings> settings, NodeServices services, StateFile<string>? rootFingerprint, Func<string, bool> isWithheld)
     {
         _settings = settings;
         var logger = services.Logs.CreateLogger("acme");
@@ -44,7 +44,7 @@ internal sealed class CertificateService : IDisposable
         RetryFailedOrders();
         _watcher = new CertificateWatcher(services.Certificates, services.Problems, services.Time, services.Logs.CreateLogger("tls"))
         {
-            WasReplaced = wasReplaced,
+            IsWithheld = isWithheld,
         };
         _internal = new InternalRenewer(services.Certificates, rootFingerprint, services.Problems, services.Logs.CreateLogger("tls"));
         _acme.Table.Applying += _installer.InstallChallenges;

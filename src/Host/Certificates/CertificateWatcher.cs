@@ -20,8 +20,8 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
     private HashSet<(string, string)> _proxied = [];
     private bool _hasChanges;
 
-    /// <inheritdoc cref="Config.ConfigOverlay.WasReplaced"/>
-    public Func<string, bool>? WasReplaced { get; init; }
+    /// <inheritdoc cref="Config.ConfigOverlay.IsWithheld"/>
+    public Func<string, bool>? IsWithheld { get; init; }
 
     /// <summary>Loads the files that have changed.</summary>
     public void Poll(NodeConfiguration settings)
@@ -98,7 +98,7 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
         if (watched.Configured.Origin is { } origin)
         {
             // A renewal is served here even while it cannot be published. Any other change takes effect only through a revision.
-            Replace(watched, CertificateFiles.FindRenewal(origin, WasReplaced) ?? watched.Current);
+            Replace(watched, CertificateFiles.FindRenewal(origin, IsWithheld) ?? watched.Current);
             return;
         }
 

@@ -129,7 +129,8 @@ internal static class CheckCommand
             faults.Add(e.Message);
         }
 
-        string?[] notes = [changes.PendingMessage, changes.ConflictMessage, changes.OutdatedMessage, .. changes.Rejected.Values];
+        string?[] notes =
+            [changes.PendingMessage, changes.ConflictMessage, changes.WithheldMessage, changes.OutdatedMessage, .. changes.Rejected.Values];
         foreach (var line in faults.Count > 0 ? faults : notes.OfType<string>().Select(note => $"note: {note}"))
             errors.WriteLine(FileCopies.ShowOriginalPaths(line));
         return faults.Count == 0;

@@ -56,6 +56,15 @@ internal static partial class NodeCommand
             return ExitStatus.Retired;
         }
 
+        // Before an upgrade, the previous program has reloaded the files.
+        if (arrival is null && new AcceptedFiles(state).FindEarlier(result) is { } earlier
+            && loader.Load(reader.WithEarlierFiles(earlier)) is { Settings: not null } kept)
+        {
+            result = members.ApplyTo(kept);
+            if (EmptiedFiles.DescribeKept(result) is { } emptied)
+                LogConfigWarning(logs.CreateLogger("host"), emptied);
+        }
+
         result = UndecidedSettings.RefuseNew(result, state);
         result = StoredMailMap.KeepUnlessSafe(result, StoredState.ReadMailboxes(state));
         if (result.Settings is not { } settings)

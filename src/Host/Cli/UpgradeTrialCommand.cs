@@ -67,7 +67,7 @@ internal static class UpgradeTrialCommand
         return problems;
     }
 
-    /// <summary>The next start would publish them, although the operator may not have finished.</summary>
+    /// <summary>The next start or reload would publish them, although the operator may not have finished.</summary>
     private static IEnumerable<string> FindPendingFiles(RevisionStore? store, ConfigResult result)
     {
         var changes = store?.FindChangedFiles(result) ?? new FileChanges();

@@ -6,7 +6,7 @@ using HaActors.Net.Status;
 
 namespace HaActors.Host.Lifecycle;
 
-/// <summary>Reports the sites and frontends that refuse their clients because the file that would admit them is empty.</summary>
+/// <summary>Reports the empty files that make a site or frontend refuse its clients, and those that the start has left out.</summary>
 internal static class EmptyListReports
 {
     private const int MaxListed = 2;
@@ -14,6 +14,12 @@ internal static class EmptyListReports
     /// <param name="filled">The files whose lists a script has changed through the socket.</param>
     public static void Update(ConfigResult running, IReadOnlyList<string> filled, NodeProblems problems)
     {
+        const string Emptied = "emptied";
+        if (EmptiedFiles.DescribeKept(running) is { } kept)
+            problems.Raise(ProblemKind.EmptyList, Emptied, kept);
+        else
+            problems.Clear(ProblemKind.EmptyList, Emptied);
+
         var empty = running.EntryCounts.Where(file => file.Value == 0).Select(file => running.OriginalOf(file.Key)).Except(filled).ToList();
         var kinds = empty.Count > 0 ? FileKinds.Of(running) : [];
         var files = empty.FindAll(file => kinds.GetValueOrDefault(file).GrantsAccess());

@@ -8,6 +8,7 @@ using HaActors.Host.Certificates;
 using HaActors.Host.Common;
 using HaActors.Host.Logging;
 using HaActors.Host.Preflight;
+using HaActors.Host.Revisions;
 using HaActors.Host.State;
 using HaActors.Host.Upgrade;
 using HaActors.Host.Worker;
@@ -150,9 +151,10 @@ internal static partial class NodeProcess
             services.Relay.NodeLeft += node => connections.OnNodeLeft(node.Name);
             using var certificates = new CertificateService(
                 () => reloader.Current, services, state.OpenRootFingerprint(),
-                file => reloader.Loaded.Overlay?.WasReplaced?.Invoke(file) == true);
+                file => reloader.Loaded.Overlay?.IsWithheld?.Invoke(file) == true);
             reloader.Certificates = services.Certificates;
             state.AddFlush(certificates.Flush);
+            SaveAcceptedFiles(new AcceptedFiles(stateFolder), reloader, services, state);
             reloader.FoundNoChange += certificates.RetryFailedOrders;
             foreach (var ban in banFile?.Load() ?? [])
                 services.Bans.TryMerge(ban, dataPlane.Guard.Bans, DateTimeOffset.UtcNow);
@@ -189,6 +191,27 @@ internal static partial class NodeProcess
             arrival?.Abandon();
             DisposeInOrder(logger, redundancy, handover, bans, dataPlane ?? proxy, tracks, checks, notify, state);
         }
+    }
+
+    private static void SaveAcceptedFiles(AcceptedFiles accepted, Reloader reloader, NodeServices services, StoredState state)
+    {
+        var isDue = false;
+        reloader.Reloaded += _ => SaveSoon();
+        services.Certificates.Changed += SaveSoon;
+        state.AddFlush(Save);
+        SaveSoon();
+
+        void SaveSoon()
+        {
+            if (!Interlocked.Exchange(ref isDue, true))
+                _ = Task.Run(Save);
+        }
+
+        void Save() => accepted.Save(() =>
+        {
+            Volatile.Write(ref isDue, false);
+            return (reloader.Loaded, reloader.OwnCertificates.InUse);
+        });
     }
 
     /// <summary>Waits for the start, because a failed <c>invite</c> takes its new key back.</summary>

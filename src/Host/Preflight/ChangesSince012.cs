@@ -124,7 +124,7 @@ internal sealed class ChangesSince012(ConfigResult read) : ReleaseChanges("0.12"
         new(
             Services.Frontends.SelectMany(each => each.Tls?.Certificates ?? []).Where(each => each.IsFromFiles)
                 .Select(each => (each.Origin ?? each).ChainFile),
-            "a certificate from another private CA needs haactors config publish FILE; a reload keeps the previous one"),
+            "a certificate from another private CA needs haactors config publish FILE; a reload or restart keeps the previous one"),
     ];
 
     private Change[] ListStatusChanges() =>

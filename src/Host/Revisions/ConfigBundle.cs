@@ -117,13 +117,17 @@ internal sealed record ConfigBundle(
         {
             Files = [.. from set in FileSets from file in set.Value select new CopiedFile(file.Path, folderOf(set.Key) + file.Path)],
             InternalRoot = InternalRoot,
-            WasReplaced = Logs is { } logs ? logs.WasReplaced : null,
+            IsWithheld = CreateWithheldTest(Logs),
         };
 
         string Relocate(string path, string text) => References.TryGetValue(path, out var reference)
             ? reference.Relocate(text, folderOf(reference.FileSet))
             : text;
     }
+
+    // Static, so that the overlay does not keep the content of the files in memory.
+    private static Func<string, bool> CreateWithheldTest(FileLogs? logs) =>
+        path => logs?.WasReplaced(path) == true || DeployedFiles.IsPending(path);
 
     private byte[] EncodeContent() => RevisionJson.Encode(this with { Text = null, Variables = null, Logs = null });
 

@@ -42,28 +42,40 @@ internal sealed class ConflictFinder(RevisionStore store)
         var (file, bundle, logs, deployment) = request;
         var content = file.Read();
         var isEmpty = ConfigReadContext.CountEntries(content) == 0;
-        if (file.State == OriginalState.Changed && !isEmpty)
+        if (file.State == OriginalState.Changed && !isEmpty && file.Kind != FileKind.Passwords)
             return file;
 
         var current = store.ReadBundle(bundle)!.ListFiles()[file.Path];
         // The rollout refuses an emptied map of mail users, because it can tell how many would move.
         isEmpty &= file.Kind != FileKind.UserMap;
         file = file with { IsEmptied = isEmpty && EmptiedFiles.IsGuarded(file.Kind, ConfigReadContext.CountEntries(current)) };
-        if (file.State == OriginalState.Changed)
+        if (file.State == OriginalState.Changed && file.Kind != FileKind.Passwords)
             return file;
 
         var local = new EntryFile(file.Kind, content);
         var cluster = new EntryFile(file.Kind, current);
+        if (file.State == OriginalState.Changed)
+            return file with { ChangeDigest = new PasswordComparison(file, local, cluster, cluster, logs.Of(file.Path)).ChangeDigest };
+
         var earlier = store.Versions.FindEarlier(file) is { } before ? new EntryFile(file.Kind, before) : null;
         var comparison = new EntryComparison(file, local, cluster, earlier, logs.Of(file.Path));
-        var undone = deployment is null ? comparison.ListUndone() : comparison.ListUndone(deployment);
-        return file with
+        List<string> undone = [.. deployment is null ? comparison.ListUndone() : comparison.ListUndone(deployment)];
+        file = file with
         {
             IsResent = !file.IsChanged && comparison.IsSentBy(deployment!),
             Undone = new EntryReport(local, cluster).DescribeUndone(undone),
-            Resalted = [.. comparison.ListResalted()],
         };
+        return file.Kind == FileKind.Passwords ? AddSalts(file, comparison.Passwords, undone) : file;
     }
+
+    private OriginalFile AddSalts(OriginalFile file, PasswordComparison passwords, List<string> undone) => file with
+    {
+        Salts = passwords.FindSalts(IsRecent),
+        ChangeDigest = undone.Count > 0 && undone.TrueForAll(passwords.AwaitsOtherNode) ? passwords.ChangeDigest : null,
+    };
+
+    private bool IsRecent(int number) => store.History.Find(number) is { } revision
+        && store.Time.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(revision.Time) < PasswordComparison.MaxToolDelay;
 
     private sealed record Request(OriginalFile File, string Bundle, FileLogs Logs, Deployment? Deployment);
 }

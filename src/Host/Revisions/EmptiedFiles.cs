@@ -9,8 +9,8 @@ internal static class EmptiedFiles
     /// <summary>The advice for a file that waits on this node.</summary>
     public const string ReloadAdvice = "Correct the file, or run haactors reload --allow-removal.";
 
-    // Fewer entries are plausibly removed by hand.
-    private const int MinEntries = 10;
+    /// <summary>Fewer entries are plausibly removed by hand.</summary>
+    public const int MinEntries = 10;
 
     /// <summary>Whether emptying a file with this many entries needs consent.</summary>
     public static bool IsGuarded(FileKind kind, int entries) => kind.HasEntries() && kind != FileKind.Authorities && entries >= MinEntries;
@@ -28,11 +28,18 @@ internal static class EmptiedFiles
         var kinds = candidates.Count > 0 ? FileKinds.Of(after) : [];
         return [.. candidates.Where(file => IsGuarded(kinds.GetValueOrDefault(file.Path), file.Count)).Select(file => file.Path)];
 
-        string NameOf(ConfigResult read, string file) => includesCopies ? read.OriginalOf(file) : file;
+        string NameOf(ConfigResult read, string file) =>
+            includesCopies || read.EarlierLists.Any(list => list.Copy == file) ? read.OriginalOf(file) : file;
     }
 
     /// <summary>Null if there are no files.</summary>
     public static string? Describe(IEnumerable<string> files) => NameList.Format(files) is { Length: > 0 } names
         ? $"The change empties {names}, which had {MinEntries} or more entries."
         : null;
+
+    /// <summary>Null unless the start has used <see cref="ConfigResult.EarlierLists"/>.</summary>
+    public static string? DescribeKept(ConfigResult running) => running.EarlierLists.Count == 0
+        ? null
+        : $"Emptied, but still in effect with the earlier entries: {NameList.Format(running.EarlierLists.Select(list => list.Original))}. "
+            + ReloadAdvice;
 }

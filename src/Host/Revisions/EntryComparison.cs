@@ -7,6 +7,9 @@ internal sealed class EntryComparison(OriginalFile file, EntryFile local, EntryF
     private readonly List<string> _differences = [.. local.ListDifferences(cluster)];
     private readonly bool _sharesKey = local.Keys.Any(cluster.Has);
 
+    /// <summary>Only for a password file.</summary>
+    public PasswordComparison Passwords => field ??= new(file, local, cluster, earlier, log);
+
     /// <summary>Returns the keys that prevent a reload.</summary>
     public IEnumerable<string> ListUndone() => _differences.Where(IsUndone);
 
@@ -29,36 +32,13 @@ internal sealed class EntryComparison(OriginalFile file, EntryFile local, EntryF
             .Any(cause => Overrides(deployment, cause));
     }
 
-    /// <summary>
-    /// Returns the users whose hash only gets another salt, as when a tool hashes each password once for each node. The replaced hash is
-    /// not revoked, so the other node's file may bring it back.
-    /// </summary>
-    public IEnumerable<string> ListResalted()
-    {
-        if (file.Kind != FileKind.Passwords)
-            return [];
-        var users = _differences.FindAll(user => local.Has(user) && cluster.Has(user));
-        // Copies of one file share the hashes of the users that nobody has changed.
-        var isHashedSeparately = users.Count > 1 && !local.Keys.Any(user => local.HasSame(user, cluster));
-        return users.Where(user => !cluster.HasSame(user, earlier) && IsResalted(user));
-
-        bool IsResalted(string user)
-        {
-            if (earlier is null)
-                return isHashedSeparately;
-            if (local.HasSame(user, earlier))
-                return !IsUndone(user);
-            return HasChanged(cluster.EntryOf(user)) && (isHashedSeparately || !earlier.Has(user));
-        }
-    }
-
     private bool IsUndone(string key)
     {
         if (earlier is null && file.Seen.Length > 0)
             return true;
         var isOnBothSides = local.Has(key) && cluster.Has(key);
         if (isOnBothSides && file.Kind == FileKind.Passwords)
-            return RestoresPassword(key);
+            return Passwords.IsUndone(key);
         if (HasChanged(isOnBothSides ? cluster.EntryOf(key) : key))
             return true;
         // A new file that has nothing in common with the cluster's, as from htpasswd -c, is not meant to drop the other entries.
@@ -67,20 +47,11 @@ internal sealed class EntryComparison(OriginalFile file, EntryFile local, EntryF
         return isOnBothSides ? !cluster.HasSame(key, earlier) : cluster.Has(key) != earlier.Has(key);
     }
 
-    // A hash that the cluster has never revoked undoes nothing, unless this node had it before the password was changed.
-    private bool RestoresPassword(string user)
-    {
-        var wasRevoked = log.Find(local.EntryOf(user)) is not null;
-        var isLater = HasChanged(cluster.EntryOf(user));
-        return local.HasSame(user, earlier)
-            ? wasRevoked || isLater || !log.Covers(file.SeenAt)
-            : wasRevoked && (isLater || HasChanged(local.EntryOf(user)));
-    }
-
     private bool HasChanged(string entry) => log.Find(entry)?.Revision > file.SeenAt;
 
     private ChangeCause FindLastChange(string key) =>
-        new[] { key, local.EntryOf(key), cluster.EntryOf(key) }.Select(log.Find).MaxBy(cause => cause?.Revision) ?? log.Initial;
+        new[] { key, local.EntryOf(key), cluster.EntryOf(key), PasswordComparison.DoubtOf(local.EntryOf(key)) }
+            .Select(log.Find).MaxBy(cause => cause?.Revision) ?? log.Initial;
 
     private bool Overrides(Deployment deployment, ChangeCause cause) => deployment.Overrides(cause, file, log);
 }

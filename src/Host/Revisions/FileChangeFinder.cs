@@ -8,6 +8,8 @@ namespace HaActors.Host.Revisions;
 /// <summary>Decides which changed files may be published. A certificate and its key count as one file. Thread-safe.</summary>
 internal sealed class FileChangeFinder(RevisionStore store)
 {
+    private const string Publish = "haactors config publish";
+
     private readonly Lock _lock = new();
     private readonly OriginalFiles _originals = new(store);
     private readonly ConflictFinder _conflicts = new(store);
@@ -31,6 +33,8 @@ internal sealed class FileChangeFinder(RevisionStore store)
             if (deployment is not null)
                 RepeatRemovals(files, folders);
             var changes = new FileChanges { All = [.. files.Values] };
+            if (deployment is null)
+                changes.Withheld.AddRange(files.Values.Where(IsWithheld));
             foreach (var unused in _loaded.Keys.Except(files.Keys).ToList())
                 _loaded.Remove(unused);
 
@@ -46,7 +50,7 @@ internal sealed class FileChangeFinder(RevisionStore store)
             var others = files.Values.ExceptBy(certificates.SelectMany(PathsOf), file => file.Path).ToList();
             changes.Whole.AddRange(others.Where(file => deployment?.Publishes(file.Path) == true && shared.Contains(file.Path))
                 .ExceptBy(services.RevocationFiles.Select(copy => copy.Original), file => file.Path));
-            foreach (var file in others.Except(changes.Whole).ExceptBy(local, file => file.Path))
+            foreach (var file in others.Except(changes.Whole).Except(changes.Withheld).ExceptBy(local, file => file.Path))
             {
                 var lists = services.RevocationFiles.Where(copy => copy.Original == file.Path && file.State != OriginalState.InSync);
                 if (lists.Any(copy => RevocationFiles.HasRenewal(copy, DateTime.UtcNow)))
@@ -72,6 +76,8 @@ internal sealed class FileChangeFinder(RevisionStore store)
             deployment is not null && file.State == OriginalState.Stale && store.Versions.Logs.Of(file.Path).HasRolledBack(file.Digest);
     }
 
+    private static bool IsWithheld(OriginalFile file) => file.State != OriginalState.InSync && DeployedFiles.IsPending(file.Path);
+
     private static IEnumerable<string> PathsOf(TlsCertificate each) => new[] { each.ChainFile, each.KeyFile }.Distinct();
 
     private static void AddNewCertificate(FileChanges changes, OriginalFile chain)
@@ -85,8 +91,8 @@ internal sealed class FileChangeFinder(RevisionStore store)
             changes.Edited.AddRange(chain, chain with { Path = found.KeyFile, Digest = "" });
     }
 
-    private static void Refuse(FileChanges changes, string path, string reason) =>
-        changes.Refusals[path] = $"Cannot publish the certificate {reason.TrimEnd('.')}. Correct the file; the cluster keeps what it has.";
+    private static void Refuse(FileChanges changes, string path, string reason, string advice = "") => changes.Refusals[path] =
+        $"Cannot publish the certificate {reason.TrimEnd('.')}. Correct the file; the cluster keeps what it has.{advice}";
 
     private static void AddIfUnreadable(FileChanges changes, OriginalFile file)
     {
@@ -126,7 +132,7 @@ internal sealed class FileChangeFinder(RevisionStore store)
     /// <param name="pair">The chain and, if it is a separate file, the key.</param>
     private void AddCertificate(FileChanges changes, TlsCertificate copy, List<OriginalFile> pair)
     {
-        if (pair.TrueForAll(file => file.State == OriginalState.InSync))
+        if (pair.TrueForAll(file => file.State == OriginalState.InSync) || pair.Exists(changes.Withheld.Contains))
             return;
         if (pair[0].State == OriginalState.Removed)
         {
@@ -147,7 +153,7 @@ internal sealed class FileChangeFinder(RevisionStore store)
         else if (found is null)
             Refuse(changes, copy.ChainFile, reason);
         else if (CertificateComparison.FindInvalidity(found, now) is { } invalidity)
-            Refuse(changes, copy.ChainFile, $"{copy.ChainFile} {invalidity}");
+            Refuse(changes, copy.ChainFile, $"{copy.ChainFile} {invalidity}", $" To use it anyway, run {Publish} {copy.ChainFile}");
         else if (CertificateComparison.FindRejection(found, copy, now) is { } rejection)
             changes.Rejected[pair[0] with { KeyFile = copy.KeyFile }] = rejection;
         else if (!wasReplaced && found.NotBefore >= copy.NotBefore && CertificateComparison.IsSafeReplacement(found, copy, now))

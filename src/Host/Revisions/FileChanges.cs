@@ -27,6 +27,9 @@ internal sealed class FileChanges
     /// <summary>The changed certificates that clients would refuse, each with a sentence for the operator.</summary>
     public Dictionary<OriginalFile, string> Rejected { get; } = [];
 
+    /// <summary>The files that only <c>config apply</c> takes. See <see cref="DeployedFiles.IsPending"/>.</summary>
+    public List<OriginalFile> Withheld { get; } = [];
+
     /// <summary>The files that <c>--publish</c> takes whatever their state. They are in none of the lists above.</summary>
     public List<OriginalFile> Whole { get; } = [];
 
@@ -62,7 +65,13 @@ internal sealed class FileChanges
     public string? OutdatedMessage => Stale.Count == 0
         ? null
         : $"Outdated on this node: {string.Join(", ", Stale.Select(file => file.Path))}. Run haactors config fetch FILE before you "
-            + "change such a file. A job that rewrites it on several nodes may need haactors config publish FILE instead of a reload.";
+            + "change such a file.";
+
+    /// <summary>Null unless a file is <see cref="Withheld"/>.</summary>
+    public string? WithheldMessage => Withheld.Count == 0
+        ? null
+        : $"Not in effect until Ansible has applied the configuration: {NamesOf(Withheld)}. If the play has failed, run it again. "
+            + "To use such a file now, run haactors config publish FILE.";
 
     public static string NamesOf(IEnumerable<OriginalFile> files) => NameList.Format(files.Select(file => file.Path), MaxListed);
 
@@ -84,6 +93,13 @@ internal sealed class FileChanges
         var names = NamesOf(behind.Where(file => file.IsResent || !file.Kind.HasEntries()));
         return names.Length > 0 ? $"replaces a later version than this node had: {names}" : null;
     }
+
+    /// <summary>Returns a note for each file with <see cref="SaltFindings.Assumed"/> users.</summary>
+    public static IEnumerable<string> DescribeAssumed(IEnumerable<OriginalFile> files) =>
+        from file in files
+        where file.Salts.Assumed.Count > 0
+        select $"note: another node has set the password of {NameList.Format(file.Salts.Assumed, MaxListed)} too. If that was another "
+            + $"password, run haactors config fetch {file.Path} there, or its next change restores it.";
 
     /// <summary>Returns the bundle with the present content of the given files.</summary>
     public static ConfigBundle Apply(ConfigBundle bundle, IEnumerable<OriginalFile> files) =>

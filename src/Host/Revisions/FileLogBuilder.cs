@@ -68,9 +68,9 @@ internal sealed class FileLogBuilder(FileVersions versions, RevisionHistory hist
                     ? new ChangeCause(number, Deployed: null, IsRolledBack: false)
                     : new ChangeCause(number, command.IsDeployment ? digest : null, command.IsRollback) { Author = command.Author };
                 var kind = kinds.GetValueOrDefault(path);
-                var resalted = command.Files.Where(file => file.Path == path).SelectMany(file => file.Resalted).Distinct();
+                var salts = command.Files.FirstOrDefault(file => file.Path == path)?.Salts ?? SaltFindings.None;
                 log = kind.HasEntries()
-                    ? AppendEntries(log, new(kind, versions.FindContent(path, earlier) ?? []), new(kind, content ?? []), resalted, cause)
+                    ? AppendEntries(log, new(kind, versions.FindContent(path, earlier) ?? []), new(kind, content ?? []), salts, cause)
                     : log.Append([earlier, digest], cause, FileLog.MaxVersions);
             }
 
@@ -81,12 +81,13 @@ internal sealed class FileLogBuilder(FileVersions versions, RevisionHistory hist
         return next;
     }
 
-    private static FileLog AppendEntries(FileLog log, EntryFile before, EntryFile after, IEnumerable<string> resalted, ChangeCause cause)
+    private static FileLog AppendEntries(FileLog log, EntryFile before, EntryFile after, SaltFindings salts, ChangeCause cause)
     {
-        var equivalents = resalted.ToDictionary(before.EntryOf, after.EntryOf);
+        var equivalents = salts.Resalted.ToDictionary(before.EntryOf, after.EntryOf);
         var changed = before.Grants.ToHashSet();
         changed.SymmetricExceptWith(after.Grants);
         changed.ExceptWith(equivalents.Keys.Concat(equivalents.Values));
+        changed.UnionWith(salts.Doubted.Select(user => PasswordComparison.DoubtOf(before.EntryOf(user))));
         return log.Rename(equivalents).Append(changed, cause, FileLog.MaxEntries);
     }
 

@@ -24,6 +24,8 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
     private RevisionHistory? _history;
     private FileChangeFinder? _changes;
 
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <exception cref="RevisionException">The stored history is unreadable.</exception>
     public RevisionHistory History => LazyInitializer.EnsureInitialized(ref _history, ReadHistory);
 

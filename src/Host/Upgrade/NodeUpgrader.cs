@@ -81,7 +81,7 @@ internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, N
     // Both programs then run the same settings, so the kernel's state fits the new one, and this one can start again if it must.
     private async Task<string?> ReloadAsync(UpgradeCall call)
     {
-        // The new program would read the file.
+        // The new program would use the file.
         if (parts.Reloader.OwnCertificates.ListRejected().Select(each => each.Message).FirstOrDefault() is { } rejection)
         {
             Libraries.OnUpgradeBlocked();

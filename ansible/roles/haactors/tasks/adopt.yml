@@ -58,6 +58,11 @@
         state: absent
       loop: "{{ haactors_own.missing_roots }}"
 
+    - name: Remove their markers
+      ansible.builtin.import_tasks: unmark.yml
+      vars:
+        haactors_marked: "{{ [inventory_hostname] | product(haactors_own.missing) | list }}"
+
     - name: Report why the cluster is not adopted
       ansible.builtin.fail:
         msg: >-

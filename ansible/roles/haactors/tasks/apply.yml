@@ -16,7 +16,7 @@
 - name: Handle a change that has failed
   when: haactors_applied.errors | length > 0
   block:
-    # The next reload would publish them. The cluster lacks a file that is new, and that one stays.
+    # The cluster lacks a file that is new, and that one stays.
     - name: Restore the cluster's files
       ansible.builtin.command:
         argv: [haactors, config, fetch, "{{ item.1 }}"]
@@ -26,6 +26,11 @@
       register: haactors_restored
       changed_when: haactors_restored.rc == 0
       failed_when: false
+
+    - name: Let reloads publish the restored files again
+      ansible.builtin.import_tasks: unmark.yml
+      vars:
+        haactors_marked: "{{ haactors_restored.results | default([]) | select('changed') | map(attribute='item') | list }}"
 
     - name: Report why the configuration was not applied
       ansible.builtin.fail:

@@ -37,3 +37,8 @@
       vars:
         haactors_expected: "{{ haactors_plan.running_count if ansible_check_mode else haactors_plan.final_count }}"
       when: haactors_is_leader
+
+    - name: Let reloads publish the files again
+      ansible.builtin.import_tasks: unmark.yml
+      vars:
+        haactors_marked: "{{ [inventory_hostname] | product(haactors_variables.paths) | list }}"

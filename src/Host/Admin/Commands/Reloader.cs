@@ -247,7 +247,8 @@ internal sealed partial class Reloader
             return CreateRejection(errors);
         var (revision, changes) = (next.Services.Revision, ChangesTo(read));
         // A new revision may store its files in another folder even if no setting has changed.
-        var haveFilesMoved = read.Overlay?.Id != _loaded.Overlay?.Id && !read.Files.SequenceEqual(_loaded.Files);
+        var haveFilesMoved = _loaded.EarlierLists.Count > 0
+            || (read.Overlay?.Id != _loaded.Overlay?.Id && !read.Files.SequenceEqual(_loaded.Files));
         if (changes.IsEmpty && !haveFilesMoved)
         {
             _loaded = read;

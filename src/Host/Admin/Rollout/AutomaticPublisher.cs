@@ -27,7 +27,7 @@ internal sealed class AutomaticPublisher(
         {
             var running = reloader.Loaded;
             var files = running.Overlay is null ? [] : agent.Follower.Store.FindChangedFiles(running).All;
-            _changedAtStart = [.. DeployedFiles.Exclude(files, running).Select(file => (file.Path, file.Digest))];
+            _changedAtStart = [.. from file in DeployedFiles.Exclude(files, running) where file.HasBase select (file.Path, file.Digest)];
         }
         catch (Exception e) when (RevisionException.IsExpected(e))
         {

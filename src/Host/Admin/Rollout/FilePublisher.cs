@@ -80,7 +80,7 @@ internal sealed class FilePublisher(
         var stale = changes.Stale.Count == 0
             ? null
             : $"note: not in use, because the cluster has a later version: {FileChanges.NamesOf(changes.Stale)}. {FileChanges.StaleAdvice}";
-        return AddWarnings(result, changes.Rejected.Values.Append(stale));
+        return AddWarnings(result, [.. changes.Rejected.Values, changes.WithheldMessage, stale]);
     }
 
     /// <summary>Runs an operator's change, and repeats it if a publication was in its way. A renewal can begin at any time.</summary>

@@ -16,20 +16,26 @@ internal sealed class OriginalComparison(Reloader reloader, RevisionFollower fol
     /// <summary>Finds this node's changed files. A file is not in conflict if the reload of another node would publish the same.</summary>
     public async Task<FileChanges> FindChangesAsync(ConfigResult running, Deployment? deployment = null)
     {
-        var changes = running.Overlay is null ? new FileChanges() : follower.Store.FindChangedFiles(running, deployment);
-        var conflicts = changes.Conflicts.FindAll(file => file.IsChanged);
-        if (conflicts.Count == 0)
-            return changes;
+        if (running.Overlay is null)
+            return new FileChanges();
 
-        var peers = network.Members.Where(member => member.Name != reloader.Current.Services.Node.Name);
-        var responses = await Task.WhenAll(peers.Select(peer => CompareAsync(peer, conflicts.Select(file => (file.Path, file.Digest)))));
-        foreach (var file in conflicts.Where(file => responses.Any(same => same.GetValueOrDefault(file.Path))))
+        var head = follower.Store.History.Head;
+        var changes = follower.Store.FindChangedFiles(running, deployment);
+        foreach (var file in await FindOnPeersAsync(changes.Conflicts.FindAll(file => file.IsChanged), file => file.Digest))
         {
             changes.Conflicts.Remove(file);
-            changes.Edited.Add(file with { Resalted = [] });
+            changes.Edited.Add(file with { Salts = SaltFindings.None });
         }
 
-        return changes;
+        var salted = changes.Conflicts.FindAll(file => file.ChangeDigest is not null);
+        foreach (var file in await FindOnPeersAsync(salted, file => file.ChangeDigest!))
+        {
+            changes.Conflicts.Remove(file);
+            changes.Edited.Add(file);
+        }
+
+        // The other node may have published its change meanwhile.
+        return salted.Count > 0 && follower.Store.History.Head != head ? await FindChangesAsync(running, deployment) : changes;
     }
 
     /// <summary>Returns the <see cref="RolloutResponse.SameFiles"/> of a node.</summary>
@@ -44,16 +50,24 @@ internal sealed class OriginalComparison(Reloader reloader, RevisionFollower fol
     {
         var store = follower.Store;
         var files = store.History.Contains(request.Known) ? store.FindChangedFiles(reloader.Loaded).All : [];
-        return files.Where(file => request.Digests.GetValueOrDefault(file.Path) == file.Digest)
+        return files
+            .Where(file => request.Digests.TryGetValue(file.Path, out var sent) && (sent == file.Digest || sent == file.ChangeDigest))
             .ToDictionary(file => file.Path, file => file.State is OriginalState.InSync or OriginalState.Changed);
     }
 
-    /// <summary>Returns the <see cref="FileChanges.OutdatedMessage"/>, or an empty text.</summary>
+    /// <summary>Names the outdated files, and those that a job has rewritten under release 0.12. May be empty.</summary>
     public string DescribeOutdated()
     {
         try
         {
-            return reloader.Loaded.Overlay is null ? "" : follower.Store.FindChangedFiles(reloader.Loaded).OutdatedMessage ?? "";
+            if (reloader.Loaded.Overlay is null)
+                return "";
+            var changes = follower.Store.FindChangedFiles(reloader.Loaded);
+            var rewritten = changes.All.Where(file => file.Kind.HasEntries() && file.Digest.Length > 0 && WasRewritten(file));
+            var jobs = FileChanges.NamesOf(rewritten) is { Length: > 0 } names
+                ? $"A job that rewrites {names} on several nodes may need haactors config publish FILE instead of a reload."
+                : "";
+            return $"{changes.OutdatedMessage} {jobs}".Trim();
         }
         catch (Exception e) when (RevisionException.IsExpected(e))
         {
@@ -68,5 +82,18 @@ internal sealed class OriginalComparison(Reloader reloader, RevisionFollower fol
         var peers = await Task.WhenAll(network.Members.Where(member => member.Name != self && reloader.Loaded.Overlay is not null)
             .Select(async peer => (peer.Name, (await network.SendAsync(peer, new RolloutRequest.ListOutdated())).Text)));
         return from each in peers.Append((Name: self, Text: DescribeOutdated())) where each.Text != "" select $"{each.Name}: {each.Text}";
+    }
+
+    private bool WasRewritten(OriginalFile file) => file.State == OriginalState.Stale
+        || follower.Store.Versions.Logs.Of(file.Path).Changes is [.., { Cause: { Author: null, Deployed: null, IsRolledBack: false } }];
+
+    /// <summary>Returns the files for which a peer with the cluster's version as its base has the same digest.</summary>
+    private async Task<List<OriginalFile>> FindOnPeersAsync(List<OriginalFile> files, Func<OriginalFile, string> digestOf)
+    {
+        if (files.Count == 0)
+            return [];
+        var peers = network.Members.Where(member => member.Name != reloader.Current.Services.Node.Name);
+        var responses = await Task.WhenAll(peers.Select(peer => CompareAsync(peer, files.Select(file => (file.Path, digestOf(file))))));
+        return files.FindAll(file => responses.Any(same => same.GetValueOrDefault(file.Path)));
     }
 }

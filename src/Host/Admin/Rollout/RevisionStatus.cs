@@ -75,6 +75,7 @@ internal sealed class RevisionStatus(NodeProblems problems)
         Set(ProblemKind.IgnoredEdit, changes.PendingMessage ?? changes.Refusals.Values.FirstOrDefault(), "files");
         Set(ProblemKind.IgnoredEdit, changes.Rejected.Values.FirstOrDefault(), "certificate");
         Set(ProblemKind.IgnoredEdit, changes.ConflictMessage, "conflict");
+        Set(ProblemKind.IgnoredEdit, changes.WithheldMessage, "withheld");
         if (changes.Renewed.Count == 0)
             ReportRenewalFailure(null);
     }

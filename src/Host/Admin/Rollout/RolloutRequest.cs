@@ -59,7 +59,7 @@ internal abstract record RolloutRequest
 
     /// <summary>Asks which of the sender's changed files have the same content on the node.</summary>
     /// <param name="Known">The sender's revision. A node that lacks it reports no files.</param>
-    /// <param name="Digests">By path.</param>
+    /// <param name="Digests">By path: that of the content, or the <see cref="OriginalFile.ChangeDigest"/>.</param>
     public sealed record CompareFiles(Revision Known, Dictionary<string, string> Digests) : RolloutRequest;
 
     /// <summary>Compares the node's environment variables with the sender's. Release 0.12 returns an error.</summary>
@@ -67,7 +67,7 @@ internal abstract record RolloutRequest
     /// <param name="Endpoints">Those of all members.</param>
     public sealed record CompareVariables(Dictionary<string, string> Digests, string[] Endpoints) : RolloutRequest;
 
-    /// <summary>Requests the <see cref="FileChanges.OutdatedMessage"/>. Release 0.12 returns an error.</summary>
+    /// <summary>Requests <see cref="OriginalComparison.DescribeOutdated"/>. Release 0.12 returns an error.</summary>
     public sealed record ListOutdated : RolloutRequest;
 
     /// <summary>Reserves the node for a rollout, downloads the bundle and validates it. Returns the differences.</summary>

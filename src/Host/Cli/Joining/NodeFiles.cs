@@ -62,7 +62,7 @@ internal sealed record NodeFiles(string Config, string StateFolder)
     private List<string> ListState() =>
     [
         .. Directory.GetDirectories(StateFolder, $"{RevisionStore.FolderPrefix}*"),
-        .. StoredState.FileNames.Concat([AcmeStore.Name, AcmeStore.FolderName]).Select(name => Path.Combine(StateFolder, name))
-            .Where(Path.Exists),
+        .. StoredState.FileNames.Concat([AcmeStore.Name, AcmeStore.FolderName, AcceptedFiles.FolderName])
+            .Select(name => Path.Combine(StateFolder, name)).Where(Path.Exists),
     ];
 }

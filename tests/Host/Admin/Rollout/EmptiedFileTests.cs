@@ -60,6 +60,44 @@ public sealed class EmptiedFileTests : IDisposable
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Start_without_a_revision_keeps_an_emptied_list_until_consent_or_its_repair(bool consents)
+    {
+        await StartAsync(Banned, entries: 10, isShared: false);
+        H1.SaveAcceptedFiles();
+        var content = File.ReadAllText(List);
+        File.WriteAllText(List, "");
+
+        await RestartAsync();
+        await RestartAsync();
+        Assert.False((await H1.ReloadAsync()).Ok);
+        Assert.Equal(10, Count);
+        Assert.Contains("--allow-removal", Assert.Single(H1.Problems.Current).Text);
+
+        File.WriteAllText(List, consents ? "" : content);
+        Assert.True(await H1.ReloadAsync(allowsRemoval: consents) is { Ok: true, Changed: not false });
+        H1.SaveAcceptedFiles();
+        await RestartAsync();
+        Assert.Equal(consents ? 0 : 10, Count);
+        Assert.Empty(H1.ProblemKinds);
+    }
+
+    [Fact]
+    public async Task Start_restores_no_list_that_had_become_short()
+    {
+        await StartAsync(Banned, entries: 10, isShared: false);
+        H1.SaveAcceptedFiles();
+        await StartAsync(Banned, entries: 9, isShared: false);
+        H1.SaveAcceptedFiles();
+        File.WriteAllText(List, "");
+
+        await RestartAsync();
+
+        Assert.Equal(0, Count);
+    }
+
+    [Theory]
     [InlineData($"{Site}allow = [\"FILE\"]", true)]
     [InlineData($"{Site}allow = [\"FILE\", 10.0.0.0/8]", false)]
     [InlineData($"{Site}rules = [\"deny unless {{ src -f FILE }}\"]", true)]
@@ -80,6 +118,13 @@ public sealed class EmptiedFileTests : IDisposable
 
             Assert.Equal(warns && content == "", H1.ProblemKinds.Contains(ProblemKind.EmptyList));
         }
+    }
+
+    private async Task RestartAsync()
+    {
+        Assert.Empty(await H1.RestartAsync());
+        H1.SaveAcceptedFiles();
+        EmptyListReports.Update(H1.Reloader.Loaded, filled: [], H1.Problems);
     }
 
     private async Task StartAsync(string keys, int entries, bool isShared)

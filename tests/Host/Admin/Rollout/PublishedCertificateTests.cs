@@ -133,8 +133,8 @@ public sealed class PublishedCertificateTests : IDisposable
         var next = isSelfSigned ? placeholder.ExportCertificatePem() : Issue("shop.test", days: 90, staging);
         if (isSelfSigned)
             Write("shop.test", next, key.ExportPkcs8PrivateKeyPem());
-        if (isShared)
-            await H1.RestartAsync();
+        H1.SaveAcceptedFiles();
+        await H1.RestartAsync();
 
         await PollAsync();
         var reload = await H1.ReloadAsync();

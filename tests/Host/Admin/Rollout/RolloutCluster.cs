@@ -166,16 +166,21 @@ internal sealed class RolloutCluster : IDisposable
             await Coordinator.Files.Automatic.Running;
         }
 
+        /// <summary>Stores the copies for the next start, as a node does after each change.</summary>
+        public void SaveAcceptedFiles() => new AcceptedFiles(StateFolder).Save(() => (Reloader.Loaded, Reloader.OwnCertificates.InUse));
+
         /// <summary>Starts a new process. Returns its errors.</summary>
         public async Task<string> RestartAsync()
         {
             IsUp = true;
             Reloader.Loader.Dispose();
             var loader = CreateLoader();
-            var reader = Reloader.CreateReader();
+            var reader = new HaConfigReader(TestConfig.Machine, Name);
             if (reader.ReadMachine(loader.Load(reader).Own) is { } machine)
                 await StartupRevision.CatchUpAsync(machine, loader.StoreOf("ha")!, this, Members.Where(peer => Seeds.Contains(peer.Name)));
             var start = loader.Load(reader);
+            if (new AcceptedFiles(StateFolder).FindEarlier(start) is { } earlier)
+                start = loader.Load(reader.WithEarlierFiles(earlier));
             if (start.Errors.IsEmpty)
                 Start(loader, start);
             return string.Join('\n', start.Errors);
@@ -227,7 +232,8 @@ internal sealed class RolloutCluster : IDisposable
 
         private static ClusterNode Identify(string name) => new(name, $"10.77.0.11:405{name[1]}");
 
-        private NodeLoader CreateLoader() => new(ConfigSource.FromFile(OwnFile), _ => new RevisionStore(StoreFolder, Write));
+        private NodeLoader CreateLoader() =>
+            new(ConfigSource.FromFile(OwnFile), _ => new RevisionStore(StoreFolder, Write) { Time = _cluster.Clock });
 
         private void Write(string path, byte[] content) =>
             _cluster.WriteState(path, IsDiskFull ? throw new IOException("No space left on device") : content);

@@ -10,6 +10,11 @@ public sealed class FileExampleTests
     [InlineData(AccessUse.Passwords, "h1 reload 1 2:7, h2 reload 1 2 3", "changes 2")]
     [InlineData(AccessUse.Passwords, "h1 reload 1:7 2:7, h2 reload 1 2 3", "changes 1, 2")]
     [InlineData(AccessUse.Passwords, "h1 reload 1 2:7, h2 reload 1 2:8, h1 reload 1 2:7 3", "changes 2")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1 2 3:7, h1 wait, h2 reload 1 2 3:8, h1 reload 1 2 3:7 4", "changes 3")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1 2 3:7, h2 reload 1 3:8, h1 reload 1 3:7 4", "changes 3")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1 2:7, h2 reload 1 2:8, h2 write 1 2:8 4, h1 reload 1 2:7 3", "changes 2")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1 2:7, h1 write 1 2:7 3:1, h2 reload 1 2 3:2", "changes 2")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1 2:7, h1 wait, h2 reload 1 2:8, h2 reload 1 2:8 3, h1 reload 1 2:7 3", "changes 2")]
     [InlineData(AccessUse.Passwords, "h1 reload 1, h1 restore, h1 reload 1 3", "drops 2")]
     [InlineData(AccessUse.Passwords, "h1 reload 1, h2 force 1 2 3", "restores 2")]
     [InlineData(AccessUse.Passwords, "h1 apply 1, h2 apply", "restores 2")]
@@ -43,6 +48,8 @@ public sealed class FileExampleTests
         AccessUse.Passwords,
         "h1 reload 1:1 2:1, h2 reload 1:2 2:2, h1 reload 1:1 2:3, h2 reload 1:2 2:4, h1 reload 1:1 2:3 3:1",
         "1:1 2:3 3:1")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1 2:7, h2 reload 1 2:8, h2 write 1 2:8 3:2, h1 reload 1 2:7 3:1", "1 2:7 3:1")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1 2:7, h2 reload 1 2:8, h2 reload 2:8, h1 reload 2:7, h2 reload 2:8 3", "2:8 3")]
     [InlineData(AccessUse.Banned, "h1 reload 2 3, h2 reload 3 4, h1 reload 4 5, h2 reload 4 5 6", "4 5 6")]
     public async Task File_that_undoes_nothing_replaces_the_whole_version(AccessUse use, string steps, string expected)
     {
@@ -114,6 +121,54 @@ public sealed class FileExampleTests
         await walk.RunAsync("h1 start 1");
 
         Assert.Equal("1 2", walk.InEffect);
+    }
+
+    [Fact]
+    public async Task Two_hashes_that_count_as_one_password_are_named()
+    {
+        using var walk = await StartAsync(AccessUse.Passwords);
+
+        var result = await walk.RunAsync("h1 reload 1 2 3:7, h2 reload 1 2 3:8");
+
+        Assert.Contains("has set the password of 3 too", result.Warning);
+    }
+
+    [Theory]
+    [InlineData("h1 reload", "1 2", true)]
+    [InlineData("h1 start", "1 2", true)]
+    [InlineData("h1 apply", "1", false)]
+    [InlineData("h1 publish", "1", false)]
+    [InlineData("h1 reload 2", "2", false)]
+    public async Task Content_that_the_role_has_copied_waits_for_its_apply(string steps, string expected, bool warns)
+    {
+        using var walk = await StartAsync(AccessUse.Passwords);
+        var h1 = walk.Site.Running[0];
+        await walk.RunAsync("h1 write 1");
+        walk.Site.MarkPending(h1, "access");
+
+        Assert.True((await walk.RunAsync(steps)).Ok);
+
+        Assert.Equal((expected, warns), (walk.InEffect, !h1.Problems.Current.IsEmpty));
+    }
+
+    [Fact]
+    public async Task Renewal_that_the_role_has_copied_is_neither_served_nor_published_before_its_apply()
+    {
+        using var walk = await StartAsync(AccessUse.Passwords);
+        var (site, h1) = (walk.Site, walk.Site.Running[0]);
+        var first = site.WriteCertificate(days: 30, h1);
+        await walk.RunAsync("h1 apply");
+        var renewed = site.WriteCertificate(days: 60, h1);
+        site.MarkPending(h1, "site.pem");
+
+        await walk.RunAsync("h1 start, h1 reload 1");
+        Assert.Equal((first, first), (site.Certificate, h1.Services.Frontends[0].Tls!.Certificates[0].Pem!.Chain.TrimEnd()));
+
+        await walk.RunAsync("h1 apply");
+        Assert.Equal(renewed, site.Certificate);
+        var byCertbot = site.WriteCertificate(days: 90, h1);
+        await site.SynchronizeAsync(h1);
+        Assert.Equal(byCertbot, site.Certificate);
     }
 
     [Theory]

@@ -4,8 +4,8 @@ using static HaActors.Host.Tests.Admin.Rollout.RolloutCluster;
 namespace HaActors.Host.Tests.Admin.Rollout.Sequences;
 
 /// <summary>
-/// Operators change one admitting file on three nodes at random, and never resolve a refusal. The model knows what they wrote and when
-/// they consented, but nothing of bases or logs.
+/// Operators change one admitting file on three nodes at random and hours apart, and never resolve a refusal. The model knows what they
+/// wrote and when they consented, but nothing of bases or logs.
 /// </summary>
 internal sealed class FileSequence : IDisposable
 {
@@ -14,7 +14,7 @@ internal sealed class FileSequence : IDisposable
     private static readonly string[] Commands =
     [
         "write", "write", "reload", "reload", "reload", "reload", "apply", "apply", "force", "export", "whole", "publish", "fetch", "fetch",
-        "edit", "rollback", "restore", "start", "start", "stop",
+        "edit", "rollback", "restore", "start", "start", "stop", "duplicate",
     ];
 
     private readonly Random _random;
@@ -50,19 +50,38 @@ internal sealed class FileSequence : IDisposable
             var command = node.IsUp ? Pick(Commands) : Pick(["write", "start"]);
             var losesMajority = command == "stop" && Site.Running.Length < 3;
             var losesFile = command is "rollback" or "restore" && node.History.Head.Number == 1;
-            if (!losesMajority && !losesFile)
+            if (command == "duplicate")
+                await DuplicateAsync(node, Pick([.. Site.Running.Where(other => other != node)]));
+            else if (!losesMajority && !losesFile)
                 await RunStepAsync(node, command);
         }
     }
 
     public void Dispose() => _walk.Dispose();
 
-    private async Task RunStepAsync(Node node, string command)
+    /// <summary>Two operators handle one request. Each gives the user another password, and the first then adds someone else.</summary>
+    private async Task DuplicateAsync(Node first, Node second)
     {
+        var id = Pick([2, ++_lastNumber, _lastNumber]);
+        await RunStepAsync(first, "fetch");
+        await RunStepAsync(second, "fetch");
+        await RunStepAsync(first, "reload", SetPassword);
+        await RunStepAsync(second, "reload", SetPassword);
+        await RunStepAsync(first, "reload", own => own.Add(new Client(++_lastNumber)));
+
+        ImmutableHashSet<Client> SetPassword(ImmutableHashSet<Client> own) =>
+            [.. own.Where(client => client.Id != id), new Client(id, _use == AccessUse.Passwords ? ++_lastNumber : 0)];
+    }
+
+    /// <param name="change">Null for a random change or none.</param>
+    private async Task RunStepAsync(Node node, string command, Func<ImmutableHashSet<Client>, ImmutableHashSet<Client>>? change = null)
+    {
+        await _walk.RunAsync($"{node.Name} wait");
         var before = Site.Admitted;
-        var changesFile = command is not ("edit" or "fetch" or "rollback" or "restore" or "stop") && _random.Next(3) > 0;
+        var mayChange = command is not ("edit" or "fetch" or "rollback" or "restore" or "stop");
+        var changesFile = change is not null || (mayChange && _random.Next(3) > 0);
         var own = Site.ReadAccess(node)!;
-        var next = changesFile || command == "edit" ? Change(command == "edit" ? before : own) : null;
+        var next = changesFile || command == "edit" ? (change ?? Change)(command == "edit" ? before : own) : null;
         var isNew = changesFile && _written.Add(FileWalk.Format(next!));
         if (changesFile)
             _added[node].UnionWith(next!.Except(own));

@@ -21,5 +21,13 @@ public sealed class FileSequenceTests(ITestOutputHelper output)
         await sequence.RunAsync();
     }
 
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public async Task Tool_that_salts_the_passwords_on_each_node_meets_no_conflict(int seed)
+    {
+        using var tool = new SaltingTool(seed, startsFromCopies: seed % 2 == 0, output.WriteLine);
+        await tool.RunAsync();
+    }
+
     private static int? Read(string variable) => int.TryParse(Environment.GetEnvironmentVariable(variable), out var value) ? value : null;
 }

@@ -86,6 +86,10 @@ internal sealed class FileSite : IDisposable
 
     public void WriteBlocked(Node node, int id) => Write(node, "blocked", $"10.0.0.{id}\n");
 
+    /// <summary>Marks the present content of a node's file, as the Ansible role does until its apply.</summary>
+    public void MarkPending(Node node, string name) =>
+        Write(node, $".{name}.pending", $"1 {OriginalFiles.DigestOf($"{Folder}-{node.Name}/{name}")} -\n");
+
     public string WriteCertificate(int days, params Node[] nodes)
     {
         _tlsKeys = $"ha.frontends.www.tls.certificates = [\"{Folder}/site.pem\"]";

@@ -57,11 +57,13 @@ internal sealed class FileWalk(AccessUse use, int size = 2) : IDisposable
             Site.WriteAccess(node, clients);
         if (words[1] == "stop")
             node.IsUp = false;
+        if (words[1] == "wait")
+            Site.Cluster.Clock.Advance(TimeSpan.FromHours(2));
         if (words[1] == "start")
             await Site.RestartAsync(node);
         return words[1] switch
         {
-            "write" or "stop" or "start" => CommandResult.NoChange,
+            "write" or "wait" or "stop" or "start" => CommandResult.NoChange,
             "reload" => await Site.ReloadAsync(node),
             "apply" => await Site.ApplyAsync(node, Site.TextOf(++_release)),
             "force" => await Site.ApplyAsync(node, Site.TextOf(++_release), options with { AllowsRemoval = true }),
