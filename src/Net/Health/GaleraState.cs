@@ -1,5 +1,17 @@
 namespace HaActors.Net.Health;
 
+/// <summary>What has been waiting on a Galera server for some time, while a lock or flow control is in effect.</summary>
+public enum LockWait
+{
+    None,
+
+    /// <summary>More statements than usual keep running. They may be locking reads, or writes beside others that commit.</summary>
+    Sessions,
+
+    /// <summary>A write waits, and nothing commits.</summary>
+    Writes,
+}
+
 /// <summary>A Galera server's report on itself and on its cluster.</summary>
 /// <param name="CanCommit">True if it is in the primary component and accepts writes, even if it is not synced.</param>
 public sealed record GaleraState(bool CanCommit)
@@ -20,6 +32,9 @@ public sealed record GaleraState(bool CanCommit)
 
     /// <summary>True once it has been stalled for <see cref="Model.Checks.RoleSettings.MaxWriteWait"/>.</summary>
     public bool IsBlocked { get; init; }
+
+    /// <summary>Only for the status. It has no part in the choice of the writer.</summary>
+    public LockWait Wait { get; init; }
 
     /// <summary>The sequence number of its last commit, if that is some seconds old. A busy server's reports thus stay equal.</summary>
     public long? IdleAt { get; init; }

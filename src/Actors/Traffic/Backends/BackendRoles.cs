@@ -126,7 +126,8 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
                 RoleSettings.WriterGrace.TotalSeconds);
         }
 
-        if (_warnings.UpdateBlockedWriter(backend, _shared.Blocked, Primary) is { } warning)
+        var wait = checks.GetValueOrDefault(Primary.Server ?? "")?.Last.Galera?.Wait ?? LockWait.None;
+        if (_warnings.UpdateBlockedWriter(backend, _shared.Blocked, wait, Primary) is { } warning)
             publish(new EventMessages.WarningRaised(name, warning));
         if (before.Latest is { } previous && previous != Primary.Latest && _shared.ReplacesForLock(previous))
             publish(new EventMessages.LockedWriterReplaced(name, previous));

@@ -93,17 +93,26 @@ internal sealed class CheckWarnings(string name, NodeProblems problems, ILogging
         : $"Backend {name} has no usable replica, so its new clients go to the primary {TitleOf(backend, primary)}. Restore a replica.");
 
     /// <param name="blocked">See <see cref="SharedWriters.Blocked"/>.</param>
+    /// <param name="wait">What waits on the current writer.</param>
     /// <returns>The text of the problem if it is new; otherwise null.</returns>
-    public string? UpdateBlockedWriter(BackendSettings backend, string? blocked, PrimaryChoice primary)
+    public string? UpdateBlockedWriter(BackendSettings backend, string? blocked, LockWait wait, PrimaryChoice primary)
     {
-        var isReplaced = blocked is not null && primary.HasReplaced(blocked);
-        var effect = isReplaced ? "It was replaced, and its sessions were closed, including any dump" : "Writes wait until the lock ends";
-        var problem = blocked is null
+        const string Locked = "is blocked by a lock, as in a backup";
+        var (finding, severity) = (blocked, wait) switch
+        {
+            ({ } former, _) when primary.HasReplaced(former) =>
+                ($"{Locked}. It was replaced, and its sessions were closed, including any dump", ProblemSeverity.Warning),
+            (not null, _) => ($"{Locked}. Writes wait until the lock ends", ProblemSeverity.Bad),
+            (_, LockWait.Writes) => ($"{Locked} of this or another server. Writes wait until the lock ends", ProblemSeverity.Bad),
+            (_, LockWait.Sessions) => ("has statements that do not finish during a lock, as in a backup", ProblemSeverity.Warning),
+            _ => (null, ProblemSeverity.Warning),
+        };
+        var problem = finding is null
             ? null
-            : $"The writer {TitleOf(backend, blocked)} of backend {name} is blocked by a lock, as in a backup. {effect}. "
-                + "Dump with --single-transaction, or back up another server.";
+            : $"The writer {TitleOf(backend, blocked ?? primary.Server!)} of backend {name} {finding}. "
+                + "Dump with --single-transaction, or back up another server after setting its wsrep_desync.";
         var isNew = problem != _raised.GetValueOrDefault(ProblemKind.BlockedWriter);
-        Report(ProblemKind.BlockedWriter, problem, isReplaced ? ProblemSeverity.Warning : ProblemSeverity.Bad);
+        Report(ProblemKind.BlockedWriter, problem, severity);
         return isNew ? problem : null;
     }
 

@@ -42,8 +42,12 @@ internal sealed record GaleraCounters
     /// <summary>True if <c>wsrep_desync</c> is the only reason why the server is not synced.</summary>
     public bool IsOnlyDesynced { get; init; }
 
+    public bool HasFlowControl { get; init; }
+
     /// <summary>True during flow control or a replicated schema change. Writes would wait on any other server too.</summary>
-    public bool IsClusterPaused { get; init; }
+    public bool IsClusterPaused => HasFlowControl || IsChangingSchema;
+
+    private bool IsChangingSchema { get; init; }
 
     public static GaleraCounters Read(Func<string, string?> variables, Func<string, string?> status)
     {
@@ -62,7 +66,8 @@ internal sealed record GaleraCounters
             OpenTransactions = Get("wsrep_open_transactions"),
             ReceiveQueue = Get("wsrep_local_recv_queue"),
             IsOnlyDesynced = variables("wsrep_desync") == "ON" && Get("wsrep_desync_count") <= 1,
-            IsClusterPaused = status("wsrep_flow_control_active") == "true" || Get("wsrep_open_connections") > 0,
+            HasFlowControl = status("wsrep_flow_control_active") == "true",
+            IsChangingSchema = Get("wsrep_open_connections") > 0,
         };
 
         long Get(string name) => ReplicationState.ParseNumber(status(name)) ?? 0;

@@ -13,6 +13,7 @@ internal sealed class GaleraWriteMonitor(TimeProvider time)
     private const int MaxIdleQueue = 4;
 
     private readonly Lock _lock = new();
+    private readonly GaleraLockMonitor _waits = new(time);
     private GaleraCounters? _last;
     private long _idleThreads = long.MaxValue;
     private long _waitingWrites;
@@ -30,10 +31,12 @@ internal sealed class GaleraWriteMonitor(TimeProvider time)
             if (now.LastCommitted != _last?.LastCommitted)
                 _committedAt = time.GetTimestamp();
             Compare(_last ?? now, now, state);
+            var wait = _waits.Compare(_last ?? now, now, state.IsDonor);
             _last = now;
             return state with
             {
                 IsBlocked = _isBlocked,
+                Wait = wait,
                 StalledAt = _waitingSince is null ? null : now.LastCommitted + now.OpenTransactions,
                 IdleAt = time.GetElapsedTime(_committedAt) >= RoleSettings.MaxWriteWait / 2 ? now.LastCommitted : null,
             };

@@ -24,11 +24,27 @@ public sealed class GaleraBackupTests : GaleraTest
         Assert.Empty(node.Services.Problems.Current);
     }
 
+    [Theory]
+    [InlineData("writes-wait synced synced", ProblemSeverity.Bad)]
+    [InlineData("sessions-wait synced synced", ProblemSeverity.Warning)]
+    public void Synced_writer_stays_and_is_reported_while_its_clients_wait(string found, ProblemSeverity severity)
+    {
+        var node = StartNode("h1");
+        Probe(node, found);
+
+        var problem = Assert.Single(node.Services.Problems.Current);
+        Assert.Equal(("s1", false), (node.Writer, node.HasClosed("s1")));
+        Assert.Equal((ProblemKind.BlockedWriter, severity), (problem.Kind, problem.Severity));
+
+        Probe(node, Synced);
+        Assert.Empty(node.Services.Problems.Current);
+    }
+
     [Fact]
     public void Backup_of_another_server_is_no_problem()
     {
         var node = StartNode("h1");
-        Probe(node, "synced blocked synced");
+        Probe(node, "synced blocked writes-wait");
 
         Assert.Empty(node.Services.Problems.Current);
     }

@@ -125,7 +125,7 @@ public abstract class GaleraTest : VirtualTimeTest
 
     private static HealthState StateOf(string found) => found switch
     {
-        "synced" or "idle" or "ahead" or "alone" or "bootstrapped" => HealthState.Up,
+        "synced" or "idle" or "ahead" or "alone" or "bootstrapped" or "writes-wait" or "sessions-wait" => HealthState.Up,
         "rising" => HealthState.GoingUp,
         "falling" => HealthState.GoingDown,
         _ => HealthState.Down,
@@ -142,6 +142,8 @@ public abstract class GaleraTest : VirtualTimeTest
             "desynced" => refused with { IsLastResort = true, Galera = view with { IsDonor = true } },
             "idle" => ResultOf("synced", view with { IdleAt = 7 }),
             "ahead" => ResultOf("synced", view with { IdleAt = 8 }),
+            "writes-wait" => ResultOf("synced", view with { Wait = LockWait.Writes }),
+            "sessions-wait" => ResultOf("synced", view with { Wait = LockWait.Sessions }),
             "stalled" => ResultOf("desynced", view with { StalledAt = 7 }),
             "blocked" => ResultOf("stalled", view with { IsBlocked = true }),
             "rsync" => ResultOf("idle-rsync", view with { StalledAt = 7 }),

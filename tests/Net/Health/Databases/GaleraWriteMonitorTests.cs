@@ -41,7 +41,33 @@ public sealed class GaleraWriteMonitorTests
     [InlineData("donate, flow-control, wait", "")]
     public void Other_work_does_not(string start, string repeated) => Assert.Null(FindBlock(start, repeated));
 
-    private double? FindBlock(string start, string repeated)
+    [Theory]
+    [InlineData("commit lock-tables select wait", "", LockWait.Writes)]
+    [InlineData("lock-tables, , , wait", "", LockWait.Writes)]
+    [InlineData("lock-tables", "wait, give-up", LockWait.Writes)]
+    [InlineData("flow-control wait", "", LockWait.Writes)]
+    [InlineData("lock-tables select, select", "", LockWait.Sessions)]
+    [InlineData("lock select, select", "", LockWait.Sessions)]
+    [InlineData("lock-tables select, wait", "commit", LockWait.Sessions)]
+    public void Waits_that_block_no_server_are_reported(string start, string repeated, LockWait expected) =>
+        Assert.InRange(Find(start, repeated, state => state.Wait == expected) ?? 0, 12, 15);
+
+    [Theory]
+    [InlineData("lock-tables select", "")]
+    [InlineData("lock-tables select, transaction", "")]
+    [InlineData("lock-tables select, no-change", "")]
+    [InlineData("lock-tables select, wait, give-up", "")]
+    [InlineData("lock-tables, wait", "row")]
+    [InlineData("lock-tables, unlock-tables, wait select select", "")]
+    [InlineData("lock-tables, commit, wait select select", "")]
+    [InlineData("select select select, give-up give-up give-up, lock-tables select select", "commit")]
+    [InlineData("alter, wait", "")]
+    public void Dump_that_holds_nothing_up_is_not(string start, string repeated) =>
+        Assert.Null(Find(start, repeated, state => state.Wait != LockWait.None));
+
+    private double? FindBlock(string start, string repeated) => Find(start, repeated, state => state.IsBlocked);
+
+    private double? Find(string start, string repeated, Func<GaleraState, bool> matches)
     {
         var clock = new ManualClock();
         var monitor = new GaleraWriteMonitor(clock);
@@ -50,7 +76,7 @@ public sealed class GaleraWriteMonitorTests
             Array.ForEach(group.Split(' ', StringSplitOptions.RemoveEmptyEntries), Apply);
             var isDonor = _status.GetValueOrDefault("wsrep_desync_count") > 0;
             var state = new GaleraState(CanCommit: true) { IsDonor = isDonor, MayBlockWrites = isDonor && start.Contains("rsync") };
-            if (monitor.Observe(state, GaleraCounters.Read(_ => _isDesynced ? "ON" : "OFF", Read)).IsBlocked)
+            if (matches(monitor.Observe(state, GaleraCounters.Read(_ => _isDesynced ? "ON" : "OFF", Read))))
                 return clock.Elapsed.TotalSeconds;
             clock.AdvanceSeconds(0.5);
         }
@@ -72,6 +98,7 @@ public sealed class GaleraWriteMonitorTests
             "desync" or "donate" or "rsync" => "wsrep_desync_count",
             "unlock" => $"-wsrep_desync_count -Threads_running Handler_update Handler_commit {commit}",
             "lock-tables" => "Com_lock_tables",
+            "unlock-tables" => "Com_unlock_tables",
             "select" => "Threads_running",
             "wait" => "Com_update Threads_running",
             "wait-at-commit" => "wsrep_replicated Threads_running",
