@@ -17,6 +17,7 @@ public sealed partial class ConnectionRelay
         return new RelayPlan(links, [.. HeldVips], [.. moved])
         {
             DatabasePorts = Databases.Ports,
+            WithholdsDatabases = DoesPeerKeepDatabases,
             LastResorts = _lastResorts,
             Sole = _soleVips,
             HttpBinds = _http.Binds,

@@ -221,6 +221,8 @@ internal sealed class RelayScript
         _rules.AddChain($"find{n}");
         if (present.Length == 0)
             _rules.AddRule($"find{n}", $"{Ip} daddr != @resorts{n} {_rules.IsOriginal} goto direct{n}");
+        foreach (var isDatabase in _plan.WithholdsDatabases ? MatchDatabases(link) : [])
+            _rules.AddRule($"find{n}", $"{isDatabase} {Ip} daddr != @moved {_rules.IsOriginal} goto direct{n}");
 
         // A flow whose SYN has just arrived is local even without a socket, as with SYN cookies. The sentinel also takes a socket in
         // TIME_WAIT for the connection, although the client may have reused its port on another node; the socket expression does not.
@@ -262,11 +264,8 @@ internal sealed class RelayScript
             $"meta priority {RelayTags.Recognized} fib daddr type local accept");
 
         // A node without the address denies the sessions of a database, even while its process is stalled. The owner then resets them.
-        foreach (var same in link.Vips.GroupBy(vip => _plan.DatabasePorts.GetValueOrDefault(vip.Name)?.FormatMatch()))
-        {
-            if (same.Key is { } ports && string.Join(", ", _rules.AddressesOf(same).Distinct()) is { Length: > 0 } vips)
-                _rules.AddRule($"query{n}", $"{Ip} daddr {{ {vips} }} {ports} {DrainRules.IsNotOnInterface} goto back{n}");
-        }
+        foreach (var isDatabase in MatchDatabases(link))
+            _rules.AddRule($"query{n}", $"{isDatabase} {DrainRules.IsNotOnInterface} goto back{n}");
 
         _rules.AddChain(
             $"query{n}",
@@ -313,6 +312,12 @@ internal sealed class RelayScript
         _rules.AddRule($"unrecognized{n}", $"fib saddr type local meta priority set {RelayTags.Recognized} {CopyToLoopback} drop");
         _rules.AddRule($"unrecognized{n}", $"goto deliver{n}");
     }
+
+    private IEnumerable<string> MatchDatabases(RelayLink link) =>
+        from same in link.Vips.GroupBy(vip => _plan.DatabasePorts.GetValueOrDefault(vip.Name)?.FormatMatch())
+        let vips = string.Join(", ", _rules.AddressesOf(same).Distinct())
+        where same.Key is not null && vips.Length > 0
+        select $"{Ip} daddr {{ {vips} }} {same.Key}";
 
     private static string ReturnedBy(RelayPeer peer) => $"returned_{peer.Mac.Value:x12}";
 
