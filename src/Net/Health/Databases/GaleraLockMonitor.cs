@@ -11,8 +11,8 @@ internal sealed class GaleraLockMonitor(TimeProvider time)
     // The dump itself accounts for one thread.
     private const int MinExtraThreads = 2;
 
-    // The part of a peak of the running threads that still counts at the next probe.
-    private const double PeakDecay = 0.95;
+    // The weight of one probe in the moving average of the running threads.
+    private const double ProbeWeight = 0.1;
 
     // A blocked donor has been replaced by then.
     private static readonly TimeSpan MaxWait = RoleSettings.MaxWriteWait + TimeSpan.FromSeconds(2);
@@ -35,7 +35,7 @@ internal sealed class GaleraLockMonitor(TimeProvider time)
         _holdsTables = _tableLocks > 0 && (now.LockStatements != before.LockStatements || (_holdsTables && !isCalm));
         if (!_holdsTables && !now.HasFlowControl && (!isDonor || now.IsOnlyDesynced))
         {
-            _usualThreads = Math.Max(now.RunningThreads, _usualThreads.Value * PeakDecay);
+            _usualThreads += (now.RunningThreads - _usualThreads) * ProbeWeight;
             _crowdedSince = null;
             _stuck = null;
             return LockWait.None;

@@ -60,7 +60,7 @@ public sealed class GaleraWriteMonitorTests
     [InlineData("lock-tables, wait", "row")]
     [InlineData("lock-tables, unlock-tables, wait select select", "")]
     [InlineData("lock-tables, commit, wait select select", "")]
-    [InlineData("select select select, give-up give-up give-up, lock-tables select select", "commit")]
+    [InlineData("select select, , , , , , , , , , , , lock-tables select", "commit")]
     [InlineData("alter, wait", "")]
     public void Dump_that_holds_nothing_up_is_not(string start, string repeated) =>
         Assert.Null(Find(start, repeated, state => state.Wait != LockWait.None));
