@@ -69,7 +69,8 @@ internal sealed class ChangesSince012(ConfigResult read) : ReleaseChanges("0.12"
     [
         new(
             DatabasePorts.Of(Services).Keys.Order(StringComparer.Ordinal).Select(vip => $"VIP {vip}"),
-            "a move now resets the sessions of another program's database; if two machines may take writes, write drain-timeout = 5m"),
+            "a move now resets the sessions of another program's database, so upgrade its owner last; "
+                + "if two machines may take writes, write drain-timeout = 5m"),
         new(
             Backends(backend => Services.Frontends.Any(each => each is { Kernel: not null, Binds: [_, ..] } && each.Backend == backend.Name)
                 && backend.Servers.Any(server => server.Health is { ShutdownSessions: false, KeepsSessions: false })),
