@@ -97,14 +97,14 @@ public sealed class DnsProgramTests
         string[] list = ["curl", "-s", "--noproxy", "*", $"{Api}/records"];
         Poll.Until(() => Programs.RunIn("dns", list).Status == 0, WaitTimeout, "the stand-in listens");
         var key = $"{Folder}/key.yml";
-        File.WriteAllText(key, $"\uFEFFauth_token: good-token\r\npdns_server: {Api}\r\n");
+        File.WriteAllText(key, $"\uFEFFauth_token: good-token\r\npdns_server: {Api}\r\nttl: 120\r\n");
         string[] program = ["lexicon", key, "powerdns", "example.test", "sub.example.test"];
 
         AddTwoValuesAndRemoveOne(program);
         Run(0, [.. program, "present", "_acme-challenge.www.example.com.", "a"]);
 
         Assert.Equal(
-            $"example.com. _acme-challenge.www.example.com. \"a\"\nsub.example.test. {Name}. \"-one_more\"",
+            $"example.com. _acme-challenge.www.example.com. 120 \"a\"\nsub.example.test. {Name}. 120 \"-one_more\"",
             Programs.RunIn("dns", list).Output.Trim());
         Assert.Contains("no registered domain", Run(1, [.. program, "present", "_acme-challenge.other.test.", "a"]));
         Assert.Contains("zone example.org: HTTPError: 404", Run(1, [.. program, "present", "_acme-challenge.example.org.", "a"]));

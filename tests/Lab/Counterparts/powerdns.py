@@ -16,7 +16,7 @@ class Api(BaseHTTPRequestHandler):
         match [self.command, *self.path.split("/")[1:]]:
             case ["GET", "records"]:
                 self.respond(200, "".join(
-                    f"{zone} {name} {record['content']}\n"
+                    f"{zone} {name} {each['ttl']} {record['content']}\n"
                     for zone, sets in zones.items() for name, each in sets.items() for record in each["records"]))
             case _ if key != "good-token":
                 # PowerDNS does not repeat the key, but the errors of hosters that take it in the URL do.
