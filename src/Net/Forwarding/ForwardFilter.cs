@@ -79,9 +79,9 @@ internal sealed class ForwardFilter(InterfaceForwarding interfaces, ForwardingSt
             yield return $"iifname \"{group.Key}\" ip saddr {{ {string.Join(", ", group)} }} accept";
         foreach (var name in interfaces.ListEnabledByOthers())
             yield return $"iifname \"{name}\" accept";
-        // With br_netfilter, this hook also sees the frames that a bridge switches.
+        // With br_netfilter, this hook also sees the frames that a bridge switches. Only routed ones are sent to this machine.
         foreach (var bridge in topology.ListBridges())
-            yield return $"iifname \"{bridge}\" oifname \"{bridge}\" accept";
+            yield return $"iifname \"{bridge.Key}\" oifname \"{bridge.Key}\" ether daddr != {{ {string.Join(", ", bridge)} }} accept";
         yield return $"ct state new counter name {Counter}";
         yield return "drop";
     }

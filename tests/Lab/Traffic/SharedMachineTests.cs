@@ -97,12 +97,49 @@ public sealed class SharedMachineTests
         AddPrivateNetwork();
         Run("c", $"ip route add 10.78.0.0/24 via {Own}");
         site.Open(Own);
-        site.Await("datagrams are dropped", () => !CountDropped().Contains("packets 0 ", StringComparison.Ordinal));
+        site.Await("datagrams are dropped", HasDropped);
         Assert.False(site.HasArrived());
 
         Run("a", "sysctl -qw net.ipv4.ip_forward=1");
 
         site.Await("datagrams arrive", site.HasArrived);
+    }
+
+    [SkippableTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Forwarding_that_is_on_for_every_interface_is_filtered_only_after_the_previous_release(bool followsRelease012)
+    {
+        using var site = new Site("10.78.0.2");
+        AddPrivateNetwork();
+        Run("a", "sysctl -qw net.ipv4.conf.default.forwarding=0; for each in $(ls /sys/class/net); do "
+            + "[ $each = lo ] || echo 1 >/proc/sys/net/ipv4/conf/$each/forwarding; done");
+        Run("c", $"ip route add 10.78.0.0/24 via {Own}");
+        site.Open(Own, followsRelease012);
+
+        site.Await("datagrams are handled", () => site.HasArrived() || HasDropped());
+
+        Assert.Equal(followsRelease012, !site.HasArrived());
+    }
+
+    [SkippableTheory]
+    [InlineData("10.78.0.0/24 dev eth0", true)]
+    [InlineData($"10.78.0.0/24 via {Own}", false)]
+    public void Bridge_switches_other_traffic_but_does_not_route_it(string route, bool passes)
+    {
+        Skip.IfNot(File.Exists("/proc/sys/net/bridge/bridge-nf-call-iptables"), "needs the kernel module br_netfilter");
+        using var site = new Site("10.78.0.2");
+        AddPrivateNetwork();
+        Run("a", "ip addr flush dev eth0; ip addr flush dev box; ip link add br0 up type bridge; ip link set eth0 master br0;"
+            + $" ip link set box master br0; ip addr add {Own}/24 dev br0; ip addr add 10.78.0.1/24 dev br0;"
+            + " sysctl -qw net.bridge.bridge-nf-call-iptables=1 net.ipv4.conf.br0.send_redirects=0");
+        Run("s", "ip link set eth0 down; ip route add default dev box");
+        Run("c", $"ip route add {route}");
+        site.Open(Own);
+
+        site.Await("datagrams are handled", () => site.HasArrived() || HasDropped());
+
+        Assert.Equal(passes, site.HasArrived());
     }
 
     [SkippableTheory]
@@ -117,7 +154,7 @@ public sealed class SharedMachineTests
         Run("c", $"ip addr add {Server}/32 dev eth0; ip route add 10.78.0.0/24 via {Own} src {Server}");
         site.Open(Own);
 
-        site.Await("datagrams are handled", () => site.HasArrived() || !CountDropped().Contains("packets 0 ", StringComparison.Ordinal));
+        site.Await("datagrams are handled", () => site.HasArrived() || HasDropped());
 
         Assert.Equal(passes, site.HasArrived());
     }
@@ -144,7 +181,8 @@ public sealed class SharedMachineTests
         Run("s", "sysctl -qw net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.box.rp_filter=0");
     }
 
-    private static string CountDropped() => Run("a", "nft list counter inet haactors_forward other_traffic");
+    private static bool HasDropped() =>
+        !Run("a", "nft list counter inet haactors_forward other_traffic").Contains("packets 0 ", StringComparison.Ordinal);
 
     private static string? Inspect()
     {
@@ -182,9 +220,10 @@ public sealed class SharedMachineTests
 
         public NodeProblems Problems { get; } = new(TimeProvider.System);
 
-        public void Open(string bind) => NamespaceThread.Start("a", () =>
+        public void Open(string bind, bool followsRelease012 = false) => NamespaceThread.Start("a", () =>
         {
-            _forwarding = new KernelForwarding(new KernelDriftEvents(), NullLogger.Instance, problems: Problems);
+            _forwarding = new KernelForwarding(
+                new KernelDriftEvents(), NullLogger.Instance, problems: Problems, followsRelease012: followsRelease012);
             _forwarding.ReplacePool(new ServerPool("logs", BalanceAlgorithm.RoundRobin, [PoolServer]));
             _forwarding.Open(Frontend(bind));
         }).Join();

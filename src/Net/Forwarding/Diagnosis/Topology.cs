@@ -96,7 +96,12 @@ internal sealed partial class Topology : IDisposable
         static int LowerOf(Device link) => link.Kind == Macvlan.Kind ? link.Parent : link.Index;
     }
 
-    public IEnumerable<string> ListBridges() => Devices.Values.Where(device => device.Kind == "bridge").Select(device => device.Name);
+    /// <summary>The bridges, each with the MAC addresses at which this machine receives on it: its own and those of its ports.</summary>
+    public IEnumerable<IGrouping<string, MacAddress>> ListBridges() =>
+        from bridge in Devices.Values
+        where bridge.Kind == "bridge"
+        from mac in Devices.Values.Where(each => each == bridge || each.Master == bridge.Index).Select(each => each.Mac).Distinct()
+        group mac by bridge.Name;
 
     public void Dispose() => _socket.Dispose();
 
@@ -145,6 +150,9 @@ internal sealed partial class Topology : IDisposable
             devices[index] = new Device(
                 index, ReadStringAttribute(attributes, NetlinkMessage.LinkName), ReadStringAttribute(info, NetlinkMessage.KindName))
             {
+                Mac = NetlinkMessage.FindAttribute(attributes, NetlinkMessage.LinkAddress) is { Length: MacAddress.Size } mac
+                    ? MacAddress.Read(mac)
+                    : default,
                 Master = ReadIntAttribute(attributes, LinkMaster),
                 Parent = ReadIntAttribute(attributes, NetlinkMessage.LinkParent),
                 IsHairpin = NetlinkMessage.FindAttribute(NetlinkMessage.FindAttribute(info, PortData), Hairpin) is [1],
@@ -199,6 +207,8 @@ internal sealed partial class Topology : IDisposable
 
     private sealed record Device(int Index, string Name, string Kind)
     {
+        public MacAddress Mac { get; init; }
+
         public int Master { get; init; }
 
         public int Parent { get; init; }
