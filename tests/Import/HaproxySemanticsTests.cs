@@ -88,7 +88,7 @@ public sealed class HaproxySemanticsTests
         var backend = Assert.Single(ImportRun.Of(haproxy: $"backend app\nserver s1 10.0.10.4:80 check\n{option}\n").AssertValid().Backends);
 
         var probe = Assert.IsType<HttpProbeSettings>(backend.Check!.Probe);
-        Assert.Equal((method, uri), (probe.Method, probe.Uri));
+        Assert.Equal((method, uri), (probe.Method, probe.Uri.Text));
     }
 
     [Theory]

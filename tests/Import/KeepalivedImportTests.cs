@@ -178,6 +178,26 @@ public sealed class KeepalivedImportTests
             + "because all nodes share the list.", Assert.Single(import.Warnings));
     }
 
+    [Theory]
+    [InlineData("vrrp_delay_after_boot 15\nvrrp_startup_delay 5")]
+    [InlineData("vrrp_startup_delay 5\nvrrp_delay_after_boot 15\nset_supplementary_groups")]
+    public void Longer_of_the_two_startup_delays_applies(string lines)
+    {
+        var import = ImportRun.Of(keepalived: $$"""
+            global_defs {
+                {{lines}}
+            }
+            vrrp_instance a {
+                interface eth0
+                virtual_router_id 7
+                virtual_ipaddress { 10.0.10.40/16 }
+            }
+            """);
+
+        Assert.Equal(TimeSpan.FromSeconds(15), Assert.Single(import.AssertValid().Vips).StartupDelay);
+        Assert.DoesNotContain("unknown or unsupported", import.ErrorText);
+    }
+
     [Fact]
     public void Virtual_mac_accept_mode_and_startup_delay_are_imported()
     {

@@ -6,6 +6,30 @@ namespace HaActors.Import.Tests;
 /// <summary>Import of <c>virtual_server</c> blocks. The defaults are those of keepalived.conf(5).</summary>
 public sealed class KeepalivedServersTests
 {
+    [Theory]
+    [InlineData("", null)]
+    [InlineData("enable_sni", "www.example.com")]
+    [InlineData("sni_name", "www.example.com")]
+    [InlineData("sni_name tls.example.com", "tls.example.com")]
+    public void Https_check_sends_the_server_name_that_keepalived_sends(string line, string? name)
+    {
+        var import = ImportRun.Of(keepalived: $$"""
+            virtual_server 10.0.10.50 443 {
+                virtualhost www.example.com
+                real_server 10.0.10.3 443 {
+                    SSL_GET {
+                        url { path /up }
+                        {{line}}
+                    }
+                }
+            }
+            """);
+
+        var backend = Assert.Single(import.AssertValid().Backends);
+        Assert.Equal(name, Assert.IsType<HttpProbeSettings>(Check(backend, "s1")!.Probe).Tls!.Sni);
+        Assert.DoesNotContain("unknown or unsupported", import.ErrorText);
+    }
+
     [Fact]
     public void Virtual_server_becomes_a_frontend_and_a_backend()
     {
@@ -71,7 +95,7 @@ public sealed class KeepalivedServersTests
         Assert.Null(backend.Check);
         var (http, tcp, none) = (Check(backend, "s1")!, Check(backend, "s2")!, Check(backend, "s3"));
         var probe = Assert.IsType<HttpProbeSettings>(http.Probe);
-        Assert.Equal(("/health", "www.example.com"), (probe.Uri, probe.Host));
+        Assert.Equal(("/health", "www.example.com"), (probe.Uri.Text, probe.Host));
         Assert.Equal(
             (8080, 1, 3, TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(1)),
             (http.Port, http.Rise, http.Fall, http.Timeout, http.FastInter));

@@ -24,6 +24,7 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
     private readonly Dictionary<string, string> _garp = [];
     private string? _scriptUser;
     private bool _isStrict;
+    private TimeSpan _startupDelay;
 
     /// <summary>The default VRRP version of instances. keepalived's default is 2.</summary>
     public string Version { get; private set; } = "2";
@@ -79,6 +80,17 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
             inner.Head.Consume(ReadSetting(inner, ha));
     }
 
+    /// <summary>keepalived uses the longer of its two delays.</summary>
+    private void WriteStartupDelay(HoconBlock ha, TimeSpan delay, Statement at)
+    {
+        if (at.Keyword == "vrrp_delay_after_boot")
+            warnings.AddChanged(at, "startup-delay counts from each start of the node, not from the boot.");
+        if (delay < _startupDelay)
+            return;
+        _startupDelay = delay;
+        ha.GetOrAddBlock("vip-defaults").Set("startup-delay", ImportDurations.Format(delay), at);
+    }
+
     /// <returns>The number of words that were translated.</returns>
     private int ReadSetting(KeepalivedBlock inner, HoconBlock ha)
     {
@@ -95,8 +107,8 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
                 _garp["garp_master_repeat"] = "1";
                 _garp["garp_master_delay"] = "0";
                 return 2;
-            case "vrrp_startup_delay" when ImportDurations.TryParse(head[1], 1000) is { } delay:
-                ha.GetOrAddBlock("vip-defaults").Set("startup-delay", ImportDurations.Format(delay), head);
+            case "vrrp_startup_delay" or "vrrp_delay_after_boot" when ImportDurations.TryParse(head[1], 1000) is { } delay:
+                WriteStartupDelay(ha, delay, head);
                 return 2;
             case "v3_checksum_as_v2" when IsOn(head):
                 ha.GetOrAddBlock("vip-defaults").Set("checksum", "message", head);

@@ -24,6 +24,7 @@ internal static class KeepalivedKeywords
         NoEffect(Global, "smtp_connect_timeout *", "An attempt may take 15 s, and is repeated."),
         NeedsAction("*", "smtp_alert* off|false|no", "ha.alerts reports every incident. Remove it if no mail is wanted."),
         NoEffect("*", "smtp_alert* ...", "ha.alerts reports every incident."),
+        NoEffect(Global, "set_supplementary_groups", "Programs always have the supplementary groups of their account."),
         NoEffect(Global, "vrrp_gna_interval 0", "keepalived ignores the value 0."),
         NoEffect(Global + "|vrrp_instance", "*check_unicast_src", "The source of a unicast advert is always checked."),
         NoEffect("vrrp_instance", "preempt, accept, debug ..., kernel_rx_buf_size *", "This is the default, or is internal to keepalived."),

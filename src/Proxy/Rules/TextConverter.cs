@@ -25,6 +25,15 @@ internal sealed class TextConverter
     private TextConverter(MapUse map, string fallback)
         : this("map", 0, "", fallback) => (Use, _map, _mapChanges) = (map, TextMap.Load(map.File, map.Match), MapSlot.Of(map.File));
 
+    /// <summary>Parses a chain. An <c>if_found</c> directly after <c>word</c> makes a missing word a missing value.</summary>
+    public static TextConverter[] ParseAll(IEnumerable<string> calls)
+    {
+        TextConverter[] converters = [.. calls.Select(Parse)];
+        for (var i = 1; i < converters.Length; i++)
+            converters[i].NeedsWord = converters[i].NeedsValue && converters[i - 1]._name == "word";
+        return converters;
+    }
+
     /// <param name="call">For example <c>field(1,:)</c>.</param>
     /// <exception cref="KeywordException">The converter is unknown, or its arguments are invalid.</exception>
     /// <exception cref="ArgumentException">A pattern is invalid, or a file cannot be read.</exception>
@@ -62,6 +71,8 @@ internal sealed class TextConverter
 
     private AddressMask? Mask { get; init; }
 
+    private bool NeedsWord { get; set; }
+
     public bool IsMap => _map is not null;
 
     public bool Decodes => _name == "url_dec";
@@ -93,8 +104,8 @@ internal sealed class TextConverter
         return isFound;
     }
 
-    /// <summary>True if this converter selects a field that the text does not have. A missing word is empty, as in HAProxy 2.6.</summary>
-    public bool LacksField(ReadOnlySpan<byte> text) => _name == "field" && FindField(text) is null;
+    /// <summary>True if this converter selects a field that the text does not have, or requires a word that was not found.</summary>
+    public bool LacksField(ReadOnlySpan<byte> text) => _name == "field" ? FindField(text) is null : NeedsWord && text.IsEmpty;
 
     /// <summary>Transforms the writer's content from offset <c>start</c> to the end.</summary>
     /// <param name="isOnlyCompared">True if the result is never sent, so it may contain control characters.</param>

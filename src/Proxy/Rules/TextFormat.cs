@@ -322,7 +322,7 @@ public sealed partial class TextFormat
     {
         var calls = SplitAtCommas(text);
         var (part, name) = ParseVariable(calls[0]);
-        return (part, Encoding.ASCII.GetBytes(name), [.. calls.Skip(1).Select(TextConverter.Parse)]);
+        return (part, Encoding.ASCII.GetBytes(name), TextConverter.ParseAll(calls.Skip(1)));
     }
 
     /// <summary>Splits at commas outside parentheses and brackets.</summary>

@@ -23,7 +23,7 @@ internal sealed class TextMatcher
     {
         (_match, _ignoreCase) = (test.Match, test.IgnoreCase);
         _values = values;
-        _converters = test.Converters.Length == 0 ? [] : [.. TextFormat.SplitAtCommas(test.Converters).Select(TextConverter.Parse)];
+        _converters = test.Converters.Length == 0 ? [] : TextConverter.ParseAll(TextFormat.SplitAtCommas(test.Converters));
         _buffer = buffer;
     }
 

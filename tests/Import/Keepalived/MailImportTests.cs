@@ -15,7 +15,7 @@ public sealed class MailImportTests
         var settings = ImportRun.Of(Keepalived(server)).AssertValid();
 
         Assert.Equal(["ops@example.org", "root@localhost"], settings.Alerts.Targets.Single().MailTo.AsEnumerable());
-        Assert.Equal(("lb@example.org", url), (settings.Alerts.MailFrom, settings.Alerts.Smtp));
+        Assert.Equal(("lb@example.org", url), (settings.Alerts.MailFrom, settings.Alerts.Smtp.Text));
         Assert.Equal("/bin/true", Assert.Single(Assert.Single(settings.Vips).Notify.Any));
     }
 
@@ -26,7 +26,7 @@ public sealed class MailImportTests
 
         var alerts = import.AssertValid().Alerts;
         Assert.Equal(["ops@example.org", "root@localhost", "web@example.org"], alerts.Targets.Single().MailTo.Order());
-        Assert.Equal("smtp://10.0.10.25:25", alerts.Smtp);
+        Assert.Equal("smtp://10.0.10.25:25", alerts.Smtp.Text);
         Assert.DoesNotContain(import.Warnings, warning => warning.Contains("mail", StringComparison.Ordinal));
     }
 

@@ -52,6 +52,30 @@ public sealed class MapValueTests : IDisposable
     }
 
     [Theory]
+    [InlineData("2.6.12", true)]
+    [InlineData("2.6.16", false)]
+    [InlineData("2.8.4", true)]
+    [InlineData("3.0.11", false)]
+    [InlineData(null, false)]
+    public void Missing_word_is_a_value_only_if_it_is_one_in_the_installed_HAProxy(string? version, bool isValue)
+    {
+        var import = Import(
+            """
+            use_backend %[path,word(2,/),map(FILE,other)]
+            http-request set-query %[path,word(2,/),map(FILE,default)]
+            http-request set-query %[query]-found if { path,word(2,/) -m found }
+            backend other
+            mode http
+            server b 10.0.10.5:80
+            """,
+            version is null ? null : new Version(version));
+        using var proxy = new ImportedProxy(import.AssertValid());
+
+        Assert.Equal("other: GET /a/b?default-found HTTP/1.1", proxy.SendRequest("/a/b"));
+        Assert.Equal(isValue ? "other: GET /a?default-found HTTP/1.1" : "web: GET /a HTTP/1.1", proxy.SendRequest("/a"));
+    }
+
+    [Theory]
     [InlineData("map")]
     [InlineData("map_reg")]
     public void Request_without_the_header_does_not_take_the_default_route_of_a_map(string map)
@@ -77,6 +101,8 @@ public sealed class MapValueTests : IDisposable
         Assert.Contains($"-f {list}", import.Text);
     }
 
-    private ImportRun Import(string lines) => ImportRun.Of(haproxy: "listen web\nmode http\nbind *:80\nserver a 10.0.10.4:80\n"
-        + lines.Replace("FILE", _files.Write("map", "/old /new?a=1\n/plain /new\nkey value")));
+    private ImportRun Import(string lines, Version? version = null) => ImportRun.Of(
+        haproxy: "listen web\nmode http\nbind *:80\nserver a 10.0.10.4:80\n"
+            + lines.Replace("FILE", _files.Write("map", "/old /new?a=1\n/plain /new\nkey value")),
+        machine: new(version));
 }

@@ -44,6 +44,6 @@ internal static partial class InstalledHaproxy
         }
     }
 
-    [GeneratedRegex(@"^HA-?Proxy version ([0-9]+\.[0-9]+)")]
+    [GeneratedRegex(@"^HA-?Proxy version ([0-9]+\.[0-9]+(\.[0-9]+)?)")]
     private static partial Regex VersionPattern();
 }

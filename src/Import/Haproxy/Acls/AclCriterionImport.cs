@@ -142,7 +142,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
         var usesFiles = !patterns.Files.IsEmpty || sample.Converters.Any(ListImport.IsMap);
         // The files may change at run time, so a test of a known text must not be evaluated now.
         var atRunTime = match == "int" ? sample : sample with { Fetch = facts.ToFixedText(fetch, backend) ?? fetch };
-        var formula = usesFiles && facts.Lists.TryKeepFiles(atRunTime, match, patterns, facts.IsHttp, out whyCopied) is { } kept
+        var formula = usesFiles && facts.Lists.TryKeepFiles(atRunTime, match, patterns, facts, out whyCopied) is { } kept
             ? Formula.AclTest.Create(name, kept, at)
             : TranslateValues();
         if (fetch is not { Name: "hdr" or "hdr_ip", Arguments: [var header, _] }
@@ -356,7 +356,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             // These need a converter that reads the address.
             case var _ when match == "ip" || fetch.Name == "hdr_ip":
                 var inline = new AclPatterns(match, patterns, []);
-                return facts.Lists.TryKeepFiles(sample, match, inline, facts.IsHttp, out _) is { } converted ? test(converted) : null;
+                return facts.Lists.TryKeepFiles(sample, match, inline, facts, out _) is { } converted ? test(converted) : null;
             default:
                 return TextSample.TryLocate(sample, facts.IsHttp, ref patterns) is { } shape
                     ? TranslateText(shape, match, patterns, test)

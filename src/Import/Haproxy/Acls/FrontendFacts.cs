@@ -33,6 +33,9 @@ internal sealed record FrontendFacts(
     /// <summary>The ALPN protocols of the binds, in order of preference.</summary>
     public ImmutableArray<string> Protocols { get; init; } = [];
 
+    /// <inheritdoc cref="ImportMachine.HaproxyVersion"/>
+    public Version? HaproxyVersion { get; init; }
+
     public ImmutableArray<CapturedHeader> Captures { get; init; } = [];
 
     /// <summary>Returns the variable that holds the captured header that a fetch reads; null for other fetches.</summary>

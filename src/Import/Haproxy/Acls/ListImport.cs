@@ -29,13 +29,13 @@ internal sealed class ListImport(ImportWarnings warnings)
 
     /// <summary>Returns one line for each file and one for the other patterns. Null if a node cannot evaluate the test.</summary>
     /// <param name="reason">Why the result is null.</param>
-    public ImmutableArray<AclLine>? TryKeepFiles(Sample sample, string match, AclPatterns patterns, bool isHttp, out string? reason)
+    public ImmutableArray<AclLine>? TryKeepFiles(Sample sample, string match, AclPatterns patterns, FrontendFacts facts, out string? reason)
     {
         reason = "a node cannot read a file for this test";
         // HAProxy reads a text as a number, which is true unless it is 0.
         if (patterns is { Match: "bool", IsEmpty: true } && sample is { Fetch.Name: "str", Converters: [.., var last] } && IsMap(last))
             (match, patterns) = ("reg", new AclPatterns("reg", [new AclPattern("^[-+]?0*[1-9]", IgnoresCase: false)], []));
-        if (TryFormatCriterion(sample, match, isHttp) is not { } criterion)
+        if (TryFormatCriterion(sample, match, facts) is not { } criterion)
             return null;
 
         var isText = match is not ("ip" or "int");
@@ -113,7 +113,7 @@ internal sealed class ListImport(ImportWarnings warnings)
         return patterns.All.All(pattern => IsSupported(pattern.Text)) ? unknown : unknown with { Reason = Rule };
     }
 
-    private static string? TryFormatCriterion(Sample sample, string match, bool isHttp)
+    private static string? TryFormatCriterion(Sample sample, string match, FrontendFacts facts)
     {
         if (sample.Converters.IsEmpty && (sample.Fetch.Name, match) is ("src", "ip") or ("dst_port", "int"))
             return sample.Fetch.Name.Replace('_', '-');
@@ -129,11 +129,11 @@ internal sealed class ListImport(ImportWarnings warnings)
         {
             "query" => new SampleLocation("query"),
             "str" => new SampleLocation($"{sample.Fetch}"),
-            _ => TextSample.TryLocate(sample with { Converters = [] }, isHttp, ref none),
+            _ => TextSample.TryLocate(sample with { Converters = [] }, facts.IsHttp, ref none),
         };
         if (location is not { IsWhole: true } || !Methods.Contains(match))
             return null;
-        var converters = ConverterImport.ListFor(sample).Select(call => $"{call}").ToList();
+        var converters = ConverterImport.ListFor(sample, facts.HaproxyVersion).Select(call => $"{call}").ToList();
         if (sample.Converters.Any(call => call.Name == "field" && ConverterImport.MayFindNothing(call)))
             converters.Insert(0, "if_found");
         if (sample.Fetch.Name == "hdr_ip")

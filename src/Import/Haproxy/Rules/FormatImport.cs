@@ -173,7 +173,7 @@ internal sealed partial class FormatImport(HaproxySection section, FrontendFacts
             ("url" or "pathq", 0) => "uri",
             _ => null,
         };
-        var calls = ConverterImport.ListFor(sample).ToList();
+        var calls = ConverterImport.ListFor(sample, facts.HaproxyVersion).ToList();
         var converters = calls.Select(each => each.Name == "regsub" ? TranslateSubstitution(each) : $"{each}").ToList();
         if (calls.SkipWhile(converter => !MayBeMissing(fetch) && !ConverterImport.MayFindNothing(converter)).Any(FillsEmptyValue))
             converters.Insert(0, "if_found");

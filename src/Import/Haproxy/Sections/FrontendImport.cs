@@ -103,6 +103,7 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
             section.Name, section.IsHttp, kind.IsTls, ports, addresses, hasCertificate, file.BackendName, file.AddPlaceholderBackend,
             file.Userlists, file.Variables, file.Rates, file.StaleSamplesOf(section), file.WriteUserlist, file.HostNames, file.Lists)
         {
+            HaproxyVersion = file.Machine.HaproxyVersion,
             HasTlsSibling = !kind.IsTls && section.Binds.Any(line => line.Words.Contains("ssl")),
             InspectsContent = !section.IsHttp
                 && section.FindLast("tcp-request", "inspect-delay") is not null && section.FindLast("tcp-request", "content") is not null,

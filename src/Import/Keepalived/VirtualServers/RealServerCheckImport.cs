@@ -139,11 +139,23 @@ internal sealed class RealServerCheckImport(KeepalivedBlock server, KeepalivedBl
         var inherited = ReadInherited(checker, block => block.Consume("virtualhost"));
         if ((url.Consume("virtualhost") ?? inherited)?[1] is { Length: > 0 } host)
             check.SetQuoted("host", host);
+        if (checker.Keyword == "SSL_GET")
+            WriteSni(check, checker, (url.FindLast("virtualhost")?.Head ?? inherited)?[1] ?? "");
         string[] statuses = [.. url.Inner.Where(line => line.Keyword == "status_code").SelectMany(line => line.Head.Consume().Arguments)];
         check.SetQuoted("expect-status", statuses.Length > 0 ? string.Join(',', statuses) : "200-299");
         url.Head.Consume(1);
         if (url.Inner.Count(inner => inner.Keyword.StartsWith("regex", StringComparison.Ordinal)) == 1 && url.Consume("regex") is { } regex)
             check.SetQuoted("expect-regex", PosixClasses.Expand(regex[1]), regex);
+    }
+
+    /// <summary>Without a name of its own, keepalived sends the virtual host (check_ssl.c).</summary>
+    private static void WriteSni(HoconBlock check, KeepalivedBlock checker, string host)
+    {
+        var isEnabled = checker.Consume("enable_sni", 1) is not null;
+        var named = checker.Consume("sni_name");
+        var name = named?[1] is { Length: > 0 } own ? own : host.Split(':')[0];
+        if ((isEnabled || named is not null) && name.Length > 0)
+            check.SetQuoted("sni", name);
     }
 
     /// <summary>In keepalived, a server goes down after a failure and <c>retry</c> quick retries. One success brings it up.</summary>

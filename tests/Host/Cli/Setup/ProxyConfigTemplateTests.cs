@@ -21,7 +21,7 @@ public sealed class ProxyConfigTemplateTests
         var backend = Assert.Single(settings.Services.Backends, each => each.NeedsServers);
         Assert.Equal(["10.77.0.21:8080", "[2001:db8:77::22]:8080"], backend.Servers.Select(server => $"{server.Address}"));
         Assert.All(
-            backend.Servers, server => Assert.Equal("/health", Assert.IsType<HttpProbeSettings>(backend.CheckOf(server)?.Probe).Uri));
+            backend.Servers, server => Assert.Equal("/health", Assert.IsType<HttpProbeSettings>(backend.CheckOf(server)?.Probe).Uri.Text));
         Assert.Equal(8404, settings.Admin.Http?.Endpoint.Port);
         Assert.Empty(settings.Services.Vips);
     }
