@@ -103,9 +103,13 @@ internal static class CheckCommand
             errors.WriteLine($"skipped: {skipped}");
         if (Validate(result, errors) is not { } settings)
             return ExitStatus.BadConfiguration;
-        foreach (var note in result.Warnings.Concat(IncompleteChains.FindWarnings(settings.Services)))
-            errors.WriteLine($"note: {note}");
-        foreach (var note in MapWarnings.Find(settings.Services).Concat(RouteWarnings.Find(settings.Services)))
+        string[] notes =
+        [
+            .. result.Warnings, .. IncompleteChains.FindWarnings(settings.Services),
+            .. ClientCertificateUsage.FindWarnings(settings.Services), .. MapWarnings.Find(settings.Services),
+            .. RouteWarnings.Find(settings.Services),
+        ];
+        foreach (var note in notes)
             errors.WriteLine($"note: {note}");
         ReportChanges(result, since, errors);
         return ReportSuccess(file, settings, output);

@@ -34,6 +34,7 @@ internal static class ConfigWarnings
         .. CheckCertificateExpiry(settings, now),
         .. FindUnusedCertificates(settings.Services),
         .. IncompleteChains.FindWarnings(settings.Services),
+        .. ClientCertificateUsage.FindWarnings(settings.Services),
         .. FindCoveredNames(settings.Services),
         .. FindEqualWriters(settings.Services),
         .. AcmeWarnings.Find(settings.Services),

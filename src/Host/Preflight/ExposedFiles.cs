@@ -21,7 +21,7 @@ internal static class ExposedFiles
                       group pair by FileOf(pair.First.Source) into file
                       where FilePermissions.IsWorldReadable(file.Key)
                       let variables = ReadVariables(file.Key)
-                      from pair in file.Where(each => !variables.Any(value => IsHidden(value, each.First, each.Second))).Take(1)
+                      from pair in file.Where(each => HasWrittenSecret(each.First.Value, each.Second.Value, variables)).Take(1)
                       select $"{pair.First.Path}: every user on this machine can read this secret in {file.Key}";
         foreach (var secret in secrets)
             yield return secret;
@@ -34,10 +34,25 @@ internal static class ExposedFiles
     private static bool LacksLogin(WrittenValue value) =>
         value.Value is "[ ]" or "{ }" || (value.Path == "ha.alerts.smtp" && !value.Value.Contains('@'));
 
-    // In USER:PASSWORD, a variable for the user does not keep the password out of the file.
-    private static bool IsHidden(string part, WrittenValue value, WrittenValue shown) =>
-        value.Value.Contains(part, StringComparison.Ordinal) && !shown.Value.Contains(part, StringComparison.Ordinal)
-        && !value.Value.Contains($"{part}:", StringComparison.Ordinal);
+    /// <summary>True if the variables do not account for every secret in a value.</summary>
+    /// <param name="shown">The value with its secrets hidden.</param>
+    private static bool HasWrittenSecret(string value, string shown, string[] variables)
+    {
+        var secrets = Array.FindAll(variables, part => IsSecret(part, value, shown));
+        var pieces = value.Split(secrets, StringSplitOptions.None);
+        if (secrets.Length == 0 || shown.Split(Secrets.Hidden).Length > pieces.Length)
+            return true;
+        // The text directly before a variable only introduces it, as "token=" and "Authorization: Bearer " do.
+        return pieces.SkipLast(1).Select(piece => piece[..(piece.AsSpan().LastIndexOfAny("&@;,") + 1)]).Append(pieces[^1])
+            .Any(piece => Secrets.HideInText(piece) != piece);
+    }
+
+    // A variable for the user of USER:PASSWORD, or for the server of a webhook, keeps no secret out of the file.
+    private static bool IsSecret(string part, string value, string shown) =>
+        value.Contains(part, StringComparison.Ordinal) && !shown.Contains(part, StringComparison.Ordinal)
+        && !value.Contains($"{part}:", StringComparison.Ordinal) && !value.Contains($"://{part}/", StringComparison.Ordinal)
+        && !(part.Contains("://", StringComparison.Ordinal) && value.StartsWith($"{part.TrimEnd('/')}/", StringComparison.Ordinal)
+            && value != part);
 
     /// <summary>Returns the values that a file takes from the environment, and does not contain itself.</summary>
     private static string[] ReadVariables(string file)

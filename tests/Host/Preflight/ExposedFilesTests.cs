@@ -82,6 +82,23 @@ public sealed class ExposedFilesTests : IDisposable
     }
 
     [Theory]
+    [InlineData("ha.alerts.webhook = \"https://hooks.test/\"${EXPOSED_FILES_PART}", 0)]
+    [InlineData("ha.alerts.webhook = \"https://\"${EXPOSED_FILES_PART}\"/written\"", 1)]
+    [InlineData("ha.alerts { mail = \"a@example.com\", smtp = \"smtp://a:\"${EXPOSED_FILES_PART}\"@10.77.0.25\" }", 0)]
+    [InlineData("ha.alerts { mail = \"a@example.com\", smtp = \"smtp://a:written@\"${EXPOSED_FILES_PART} }", 1)]
+    [InlineData("ha.sites.\":81\" { to = \"10.77.0.12:80\", health = \"/up?token=\"${EXPOSED_FILES_PART}\"&full=1\" }", 0)]
+    [InlineData("ha.sites.\":81\" { to = \"10.77.0.12:80\", health = \"/up?token=written&node=\"${EXPOSED_FILES_PART} }", 1)]
+    public void Variable_for_another_part_of_a_value_does_not_hide_its_secret(string keys, int count)
+    {
+        Environment.SetEnvironmentVariable("EXPOSED_FILES_PART", "hunter2");
+        System.IO.File.WriteAllText(File, $"{TestConfig.Node}ha.sites.\":80\".respond = hi\n{keys}");
+        Set(WorldReadable, File);
+        new DirectoryInfo(_ca.Folder).UnixFileMode |= UnixFileMode.OtherExecute;
+
+        Assert.Equal(count, Notes().Count(note => note.Contains("this secret", StringComparison.Ordinal)));
+    }
+
+    [Theory]
     [InlineData("ha.admin.http { bind = \"127.0.0.1:8404\", auth = [] }", 0)]
     [InlineData("ha.alerts { mail = \"a@example.com\", smtp = \"smtp://10.77.0.25:25\" }", 0)]
     [InlineData("ha.alerts { mail = \"a@example.com\", smtp = \"smtp://a:hunter2@10.77.0.25:587\" }", 1)]
