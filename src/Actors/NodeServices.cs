@@ -165,6 +165,9 @@ public sealed record NodeServices(
     /// <summary>True if cluster connections are encrypted and peers must prove their identity, so that secrets may be replicated.</summary>
     public bool IsClusterAuthenticated { get; init; }
 
+    /// <inheritdoc cref="LocalStatus.SharesOnlyVips"/>
+    public bool SharesOnlyVips { get; init; }
+
     /// <summary>The loaded certificate that this node presents to its peers. Null if the cluster does not use TLS.</summary>
     public CertificateExpiry? ClusterCertificate { get; init; }
 
@@ -184,7 +187,10 @@ public sealed record NodeServices(
     public ProviderRoutes Routes { get; init; } = new(Redundancy, new SegmentMonitor(Time), Time);
 
     /// <summary>The part of these services that status is computed from.</summary>
-    public LocalStatus LocalStatus => new(Problems, Wire, Catalog, Membership, Routes, Requests, HealthStates);
+    public LocalStatus LocalStatus => new(Problems, Wire, Catalog, Membership, Routes, Requests, HealthStates)
+    {
+        SharesOnlyVips = SharesOnlyVips,
+    };
 
     private RequestMonitor Requests { get; } = new(Probes, Time);
 

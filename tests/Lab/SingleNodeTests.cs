@@ -68,6 +68,8 @@ public sealed class SingleNodeTests
         Programs.Start(Vips, second);
 
         Poll.Until(() => first.Pbm("status").Output.Contains("A cluster key would add"), "the notice");
+        Poll.Until(() => second.Pbm("vip", "show").Output.Contains("10.77.0.11"), "the standby knows the owner");
+        Poll.Until(() => second.Pbm("status", "-check", "yes").Status == 0, "the standby's status is good");
         Assert.NotEqual(0, first.Pbm("cluster", "join", "-a", "akka.tcp://ha@10.77.0.12:4053").Status);
         Assert.DoesNotContain(":4053", ListenersOf(first) + ListenersOf(second));
         first.Kill();

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Event;
@@ -18,6 +19,7 @@ internal sealed class ConnectionActor : ReceiveActor
     private const int MaxBacklog = 4000;
 
     private readonly FrameStream _stream;
+    private readonly ClientEndpoints _endpoints;
     private readonly IReadOnlyDictionary<string, CommandPaletteHandler> _handlers;
     private readonly PaletteHelp[] _help;
     private readonly Queue<WireMessage> _backlog = [];
@@ -31,6 +33,7 @@ internal sealed class ConnectionActor : ReceiveActor
     public ConnectionActor(Socket socket, IReadOnlyDictionary<string, CommandPaletteHandler> handlers)
     {
         _stream = new FrameStream(socket);
+        _endpoints = new((IPEndPoint)socket.RemoteEndPoint!, (IPEndPoint)socket.LocalEndPoint!);
         _handlers = handlers;
         _help = [.. handlers.Values.Select(handler => handler.Palette.Help)];
         Waiting();
@@ -100,7 +103,11 @@ internal sealed class ConnectionActor : ReceiveActor
         var name = Uri.EscapeDataString(run.Palette);
         var actor = Context.Child(name);
         if (actor.IsNobody())
+        {
             actor = Context.Watch(Context.ActorOf(_handlers[run.Palette].HandlerProps, name));
+            actor.Tell(_endpoints);
+        }
+
         actor.Tell(new Command(run));
     }
 

@@ -111,7 +111,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         Akka.Actor.Props.Create(() => new AdminActor(settings, status, time));
 
     private ClusterObservation Observe(ClusterSnapshot snapshot) =>
-        new(_settings, snapshot, _status.Wire.Current, _time) { Unanswered = _drained.Unanswered };
+        new(_settings, snapshot, _status.Wire.Current, _time) { Unanswered = _drained.Unanswered, SharesOnlyVips = _status.SharesOnlyVips };
 
     // Cluster snapshots arrive at least once a second, so this handler also repeats this actor's unanswered requests, and no retry timer is
     // needed.

@@ -76,7 +76,7 @@ public sealed class AlertTable(TimeProvider time)
         Dictionary<string, AlertEntry> changed = [];
         lock (_lock)
         {
-            foreach (var entry in entries)
+            foreach (var entry in entries.Select(MonitorQueries.Remove))
             {
                 var known = _entries.GetValueOrDefault(entry.Key);
                 var merged = known is null ? entry : Combine(known, entry);

@@ -14,6 +14,9 @@ internal sealed record ClusterObservation(NodeConfiguration Settings, ClusterSna
     /// <summary>The members that do not reply to the pings of <see cref="DrainedNodeWatch"/>.</summary>
     public IReadOnlyCollection<string> Unanswered { get; init; } = [];
 
+    /// <inheritdoc cref="LocalStatus.SharesOnlyVips"/>
+    public bool SharesOnlyVips { get; init; }
+
     /// <summary>This node's report and the current reports of the reachable members.</summary>
     public IEnumerable<ClusterMessages.NodeReport> CurrentReports =>
         Snapshot.Reports.Values.Where(report => report.Node == Self || Snapshot.HasCurrentReport(report.Node));

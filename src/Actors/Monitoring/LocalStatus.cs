@@ -43,6 +43,9 @@ public sealed record LocalStatus(
         }
     }
 
+    /// <summary>True for a node without a key and cluster settings. It fails over with other nodes, but never joins them.</summary>
+    public bool SharesOnlyVips { get; init; }
+
     /// <summary>Adds the observations to a report of this node.</summary>
     public ClusterMessages.NodeReport AddTo(ClusterMessages.NodeReport report, NodeConfiguration settings, ClusterSnapshot snapshot)
     {

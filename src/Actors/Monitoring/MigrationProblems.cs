@@ -23,13 +23,16 @@ internal static class MigrationProblems
     private static bool IsAlone(ClusterObservation observation) =>
         observation.Snapshot.View.Nodes.Count <= 1 && observation.Snapshot.Absent.Entries.IsEmpty;
 
+    private static bool RunsNode(string address, ClusterObservation observation) =>
+        observation.Wire.Peers.Any(peer => !peer.IsSilent && peer.Addresses.Contains(address));
+
     // Only a warning, because during a migration that router serves the clients.
     private static IEnumerable<StatusMessages.ProblemRow> FindForeignOwners(ClusterObservation observation)
     {
         var reported = observation.Snapshot.ExternalMasters();
         return from vip in observation.Wire.Owners.Keys.Union(reported.Keys).Order(StringComparer.Ordinal)
                let owner = ObservedOwners.ForeignOwnerOf(vip, observation) ?? reported.GetValueOrDefault(vip)?.Address
-               where owner is not null
+               where owner is not null && !(observation.SharesOnlyVips && RunsNode(owner, observation))
                group vip by owner into owned
                select DescribeOwner(owned.Key, [.. owned], observation);
     }
@@ -41,7 +44,7 @@ internal static class MigrationProblems
         var row = new StatusMessages.ProblemRow(ProblemKind.ForeignOwner, ProblemSeverity.Warning, text, "");
 
         // A sender of heartbeats is a HaActors node that has not joined, so nothing is migrated, and its VIPs do not count as served.
-        if (observation.Wire.Peers.Any(peer => !peer.IsSilent && peer.Addresses.Contains(owner)))
+        if (RunsNode(owner, observation))
             return row with { Text = $"{text} It runs HaActors. Join it, or {Advice}", Vips = vips };
         return row with
         {

@@ -62,7 +62,7 @@ internal sealed class MonitorRedirects(ServiceMap map, SiteSettings site)
     {
         // A folder or a Unix socket has no address that a redirect could name.
         var host = hop.Alias ?? PageChecks.HostOf(site) ?? (server.Port > 0 ? server.Address : "localhost");
-        return Parse(host, hop.Route.Url.PathAndQuery);
+        return Parse(host, hop.Route.Url.Text);
     }
 
     private Uri? Parse(string host, string target) =>

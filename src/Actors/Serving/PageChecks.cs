@@ -16,7 +16,7 @@ internal static class PageChecks
     public static bool ResemblesVisit(BackendSettings backend) =>
         backend is { Site: { } site, Http: { Route: { Login: null, Users: null }, Rules.IsEmpty: true } } && !site.Contains('*');
 
-    public static bool ProbesHomePage(BackendSettings backend) => backend.Check?.Probe is not HttpProbeSettings { Uri: not "/" };
+    public static bool ProbesHomePage(BackendSettings backend) => backend.Check?.Probe is not HttpProbeSettings { Uri.Text: not "/" };
 
     /// <param name="seeksPage">See <see cref="DueProbe.SeeksPage"/>. Like a visitor, that probe tries the site's folder first.</param>
     public static CheckSettings Create(ServiceMap map, BackendSettings backend, ServerSettings server, bool seeksPage = false)
@@ -39,8 +39,7 @@ internal static class PageChecks
         RouteHeader[] alias = hop.Alias is null ? [] : [new("Host", hop.Alias), new("X-Forwarded-Host", hop.Alias)];
         var check = Create(map, map.FindBackend(monitor.Backend)!, server, health: null, [.. alias, .. monitor.Headers]);
         var page = (PageProbeSettings)check.Probe with { MonitorUrl = monitor.Url, MaxHeadBytes = monitor.MaxHeadBytes };
-        var uri = monitor.Target.PathAndQuery;
-        var request = page.Request with { Uri = uri, Statuses = monitor.Statuses, ExpectedText = monitor.ExpectedText };
+        var request = page.Request with { Uri = monitor.Target, Statuses = monitor.Statuses, ExpectedText = monitor.ExpectedText };
         return check with { Probe = page with { Request = request }, ConnectTimeout = monitor.Timeout };
     }
 

@@ -45,6 +45,9 @@ internal static partial class HaproxySocketReader
         if (group is { Text.Length: > 0 } && !Names.IsAccountName(group.Text))
             section.Reading.Fail(group, Names.AccountRule);
         var level = section.GetChoice("level", Levels);
+        // The socket has no login, and an operator reads the clients' addresses and the keys of stick tables.
+        if (listenEndpoint is IPEndPoint { Address: var address } && !IPAddress.IsLoopback(address) && section.FindOwn("level") is null)
+            level = PbmLevel.User;
         section.RejectUnknownKeys();
         return listenEndpoint is null || !OctalModePattern().IsMatch(mode)
             ? null

@@ -27,7 +27,7 @@ internal static partial class MonitorReader
         {
             FollowsRedirects = ReferenceConf.IsDefault(site.Find("monitor-expect-status")),
         };
-        if (!UrlPattern().IsMatch(monitor.Url.PathAndQuery))
+        if (!UrlPattern().IsMatch(monitor.Url.Text))
             return null;
         var routing = new MonitorRouting([.. routes.Select(route => (route.Path, route.Settings))]);
         if (monitor.Url.Path.Length > 0 && routing.Route(monitor) is { } routed)

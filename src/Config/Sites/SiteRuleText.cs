@@ -67,7 +67,7 @@ internal sealed class SiteRuleText(List<Site> sites)
         if (route.Settings.Login is { } login)
         {
             var copied = login.Headers.IsEmpty ? "" : $" copy {string.Join(' ', login.Headers)}";
-            yield return $"forward-auth {login.Backend} {Quote(login.Target)}{copied}";
+            yield return $"forward-auth {login.Backend} {Quote(login.Target.Text)}{copied}";
         }
 
         foreach (var rule in route.Settings.Target == RouteTarget.Servers ? ForwardingRules : [])

@@ -58,7 +58,7 @@ internal static partial class AcmeReader
             User = ScriptUserReader.Read(section),
         };
         section.RejectUnknownKeys();
-        Require("directory", IsHttpsUrl(settings.Directory), "must be an https URL without a user name, in quotes");
+        Require("directory", IsHttpsUrl(settings.Directory.Text), "must be an https URL without a user name, in quotes");
         Require("eab-secret", Base64Url.IsValid(settings.EabSecret?.Text), "must be in base64url, as the CA provides it");
         Require("export", settings.ExportFolder is "" or ['/', ..], "must be the absolute path of a folder, or empty");
         if (settings.Names.IsEmpty)

@@ -58,7 +58,7 @@ internal static partial class PhpReader
         };
 
         CheckSettings? Adapt(CheckSettings? check) => check is { Probe: HttpProbeSettings http, Port: 0 }
-            ? check with { Probe = http with { PhpVariables = [.. SelectScript(http.Uri), .. php.Variables] } }
+            ? check with { Probe = http with { PhpVariables = [.. SelectScript(http.Uri.Text), .. php.Variables] } }
             : check;
 
         PhpVariable[] SelectScript(string uri) => PhpCheckScript.Select(uri, php, folder, backend.Http.Route?.StrippedPrefix ?? "");

@@ -53,7 +53,7 @@ internal sealed partial class AccountRegistration(
         if (accountsInUse.Contains(other.Id) || !Uri.TryCreate(other.Url, UriKind.Absolute, out var url))
             return false;
         return other.Issuer is null
-            ? settings.EabKeyId.Length == 0 && url.Authority == new Uri(settings.Directory).Authority
+            ? settings.EabKeyId.Length == 0 && url.Authority == settings.Directory.ToUri().Authority
             : other.Issuer == _issuer;
     }
 

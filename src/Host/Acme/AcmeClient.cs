@@ -180,7 +180,7 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
 
     // Not repeated: it is an attempt's first request, so no work is lost, and a wrong URL or an unreachable CA is reported immediately.
     private async Task<AcmeResources.DirectoryUrls> GetDirectoryAsync() =>
-        _directory ??= (await SendAsync(HttpMethod.Get, settings.Directory)).Deserialize<AcmeResources.DirectoryUrls>();
+        _directory ??= (await SendAsync(HttpMethod.Get, settings.Directory.Text)).Deserialize<AcmeResources.DirectoryUrls>();
 
     private async Task<AcmeResponse> SendAsync(HttpMethod method, string url, JsonObject? body = null)
     {

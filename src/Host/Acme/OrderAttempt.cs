@@ -6,6 +6,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using HaActors.Actors.Model;
 using HaActors.Net.Certificates;
+using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using HaActors.Proxy.Tls;
 using Microsoft.Extensions.Logging;
@@ -280,7 +281,7 @@ internal sealed partial class OrderAttempt(
     }
 
     [LoggerMessage(LogLevel.Information, "{Action} for {Name} at {Directory}.")]
-    private static partial void LogStart(ILogger logger, string action, string name, string directory);
+    private static partial void LogStart(ILogger logger, string action, string name, RequestUrl directory);
 
     [LoggerMessage(LogLevel.Warning, "Cannot delete the TXT record for {Name}: {Reason}")]
     private static partial void LogCleanupFailed(ILogger logger, string name, string reason);

@@ -94,7 +94,7 @@ internal sealed class AdminEndpoints(Reloader reloader, IntentHolder intent, Eve
         _socket?.Server.Dispose();
         _socket = null;
         if (settings is not null)
-            _socket = (settings, StatsSocketServer.Start(settings, _name, tally));
+            _socket = (settings, StatsSocketServer.Start(settings, _name, tally, Workers));
         if (_inService is { } node)
             _socket?.Server.Attach(node.Console);
     }

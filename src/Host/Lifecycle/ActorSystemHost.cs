@@ -68,7 +68,7 @@ internal sealed class ActorSystemHost
     {
         var settings = reloader.Current;
         var identity = settings.Cluster.CreateIdentity();
-        services = services with { IsClusterAuthenticated = identity is not null };
+        services = services with { IsClusterAuthenticated = identity is not null, SharesOnlyVips = port.StaysClosed };
         if (identity is not null && settings.Cluster.Tls is { } tls)
             services = services with { ClusterCertificate = tls.ExpiryOf(identity.Certificate, settings.Services.Node.Name) };
 
@@ -95,7 +95,7 @@ internal sealed class ActorSystemHost
             },
         };
         if (settings.Admin.Petabridge is { } petabridge)
-            PetabridgeAdapter.Start(incarnation.Managed, Palettes.All, petabridge.Level);
+            PetabridgeAdapter.Start(incarnation.Managed, Palettes.All, petabridge.Level, environment.Workers);
         rejectedPeers.Logged += incarnation.Warn;
         _ = incarnation.Terminated.ContinueWith(_ => rejectedPeers.Logged -= incarnation.Warn, TaskScheduler.Default);
         return incarnation;

@@ -1,6 +1,7 @@
 using HaActors.Actors.Common;
 using HaActors.Config;
 using HaActors.Config.Values;
+using HaActors.Host.Admin.Management;
 
 namespace HaActors.Host.Lifecycle;
 
@@ -15,8 +16,8 @@ internal sealed record NodeEnvironment(
     /// <summary>How long a management command waits for the actors.</summary>
     public TimeSpan CommandTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Returns the process IDs of the workers. Null if the proxy runs in this process.</summary>
-    public Func<IEnumerable<int>>? ListWorkers { get; init; }
+    /// <summary>Null if the proxy runs in this process.</summary>
+    public WorkerDetector? Workers { get; init; }
 
     public Func<Interfaces> ReadInterfaces { get; init; } = Interfaces.ReadLocal;
 

@@ -85,8 +85,10 @@ internal static partial class NodeProcess
             proxy = supervisor.CreateProxy(reloader.Current.Services, inherited);
             arrival?.Proxy = proxy;
             ListReports.Connect(proxy, reloader, problems);
+            var usesNat = reloader.Current.Services.Frontends.Any(frontend => frontend.Kernel is { IsDirect: false });
             var forwarding = new KernelForwarding(
-                driftEvents, logs.CreateLogger("forward"), problems: problems, inherited: inherited?.Forwarding);
+                driftEvents, logs.CreateLogger("forward"), problems: problems, inherited: inherited?.Forwarding,
+                followsRelease012: usesNat && StoredState.FollowsRelease012(stateFolder));
             dataPlane = new CompositeDataPlane(proxy, forwarding);
             reloader.ListQuicPorts = () => proxy.Guard.QuicPorts;
             void AwaitWorker()
@@ -167,7 +169,7 @@ internal static partial class NodeProcess
                 new NodeEnvironment(TimeProvider.System, stateFolder, signals, SystemdNotifier.FromEnvironment(logger), progress, jobs)
                 {
                     AddFlush = state.AddFlush,
-                    ListWorkers = () => proxy.WorkerIds,
+                    Workers = new(() => proxy.WorkerIds),
                 };
             Task.WaitAny(firstLookups, signals.StopRequested);
             var runner = new NodeRunner(reloader, services, environment, new UpgradeSteps(parts, arrival, logger));

@@ -85,7 +85,7 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
         await using var admin = new AdminEndpoints(reloader, services.Intent, services.Tally, services.Logs)
         {
             Certificates = services.Certificates,
-            Workers = environment.ListWorkers is { } list ? new WorkerDetector(list) : null,
+            Workers = environment.Workers,
         };
         if (admin.Configure(Settings.Admin) is { } unavailable)
         {

@@ -47,7 +47,7 @@ internal sealed partial class ClusterPort : AkkaSetup
         {
             if (_isOpen && _isExposedIfOpen)
                 return $"Note: the cluster port {_endpoint} has no key, so any host that reaches it can join. Run haactors cluster-key.";
-            return !Needed.IsCompleted && _segment?.Current.Peers is [var peer, ..]
+            return !Needed.IsCompleted && _segment?.Current.Peers.FirstOrDefault(each => !each.IsSilent) is { } peer
                 ? $"Note: this node and {peer.Addresses[0]} fail over by VRRP or CARP, but are not a cluster. A cluster key would add "
                     + "moves that keep connections, and a shared configuration, health checks and bans. Run haactors invite."
                 : null;
@@ -56,6 +56,9 @@ internal sealed partial class ClusterPort : AkkaSetup
 
     /// <summary>True if any host can join, although the operator has not permitted that.</summary>
     public bool IsUnsafe => _isOpen && _isExposedIfOpen && !_isInsecure;
+
+    /// <summary>True if this process will never be in a cluster, because it has no key.</summary>
+    public bool StaysClosed => !Needed.IsCompleted && _isExposedIfOpen && !_isInsecure;
 
     /// <summary>Returns false if the port stays closed, because any host could join.</summary>
     /// <param name="reason">Completes the sentence "opening the cluster port because".</param>

@@ -15,7 +15,7 @@ internal static class AcmeWarnings
 
     private static IEnumerable<string> FindPrivateNames(List<ConfiguredCertificate> certificates) =>
         from certificate in certificates
-        where LetsEncrypt.IsDirectory(certificate.Settings.Directory)
+        where LetsEncrypt.IsDirectory(certificate.Settings.Directory.Text)
         from name in certificate.Settings.Names
         where LetsEncrypt.RefusesName(name)
         select $"Let's Encrypt issues no certificate for {name}, because it is not a public DNS name. "

@@ -37,6 +37,11 @@ internal sealed class ChangesSince012(ConfigResult read) : ReleaseChanges("0.12"
                 : [],
             "clients on other machines now only read. Use the REST API for changes, or set ha.admin.pbm.remote = admin"),
         new(
+            Settings.Admin.HaproxySocket is { Endpoint: IPEndPoint port, Level: PbmLevel.User } && !IPAddress.IsLoopback(port.Address)
+                ? ["ha.admin.haproxy-socket.bind"]
+                : [],
+            "the level now defaults to user beyond loopback. For sessions and tables, set ha.admin.haproxy-socket.level = operator"),
+        new(
             Sites(site => site.Monitor is { } monitor && monitor.Url.Query.Length > 0),
             "the query of the monitor was shown in alerts, logs and pages. If it has a token, replace that"),
         new(

@@ -192,6 +192,8 @@ public sealed class WorkerProxy : IDataPlane, IListAccess
     public async Task<int> SetPlacementAsync(PlacementOrder? order)
     {
         var closed = await _control.RunAsync(() => _proxy.Placement.SetAsync(order)).Unwrap();
+        // This ends, because only a placement marks deliveries, and the worker ends a marked one within the move and message limits of
+        // LmtpLimits. A worker that does not reply counts as 0.
         while (await _control.RunAsync(_proxy.Placement.CountMovedDeliveriesAsync).Unwrap() > 0)
             await Task.Delay(PlacementState.PollInterval);
         return closed;

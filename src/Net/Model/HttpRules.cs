@@ -348,7 +348,7 @@ public abstract record HttpAction
     /// </summary>
     /// <param name="Target">The path and query of the service.</param>
     /// <param name="Headers">The headers to copy from a 2xx response to the request.</param>
-    public sealed record ForwardAuth(string Backend, string Target, ImmutableArray<string> Headers) : HttpAction
+    public sealed record ForwardAuth(string Backend, RequestUrl Target, ImmutableArray<string> Headers) : HttpAction
     {
         /// <summary>The Host header for the service; null for that of the client.</summary>
         public string? Host { get; init; }

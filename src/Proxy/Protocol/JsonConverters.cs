@@ -45,7 +45,7 @@ internal sealed class AcmeIdentityConverter : TextFormConverter<AcmeSettings>
     }
 
     protected override string Format(AcmeSettings value) =>
-        string.Join('\n', [value.Directory, value.UsesRsa ? "rsa" : "", .. value.Names]);
+        string.Join('\n', [value.Directory.Text, value.UsesRsa ? "rsa" : "", .. value.Names]);
 }
 
 /// <summary>Truncates texts, so that they fit into the log and into the messages to other nodes.</summary>

@@ -28,7 +28,7 @@ public sealed partial class TextFormat
         return string.Join('&', queries.Where(query => query.Length > 0));
     }
 
-    private static string QueryOf(HttpProbeSettings request) => request.Uri.Split('?', 2).ElementAtOrDefault(1) ?? "";
+    private static string QueryOf(HttpProbeSettings request) => request.Uri.Text.Split('?', 2).ElementAtOrDefault(1) ?? "";
 
     private static ReadOnlySpan<byte> ReadSample(Part part, byte[] name, PageProbeSettings page)
     {
@@ -42,9 +42,9 @@ public sealed partial class TextFormat
         var fields = request.Headers.Append($"Host: {request.Host}").Select(line => line.Split(':', 2, StringSplitOptions.TrimEntries));
         return Encoding.UTF8.GetBytes(part switch
         {
-            Part.Path => request.Uri.Split('?')[0],
+            Part.Path => request.Uri.Path,
             Part.Query => QueryOf(request),
-            Part.Uri => request.Uri,
+            Part.Uri => request.Uri.Text,
             Part.Method => request.Method,
             Part.Host => request.Host ?? "",
             Part.Header or Part.FullHeader => fields.LastOrDefault(field => Ascii.EqualsIgnoreCase(name, field[0]))?[1] ?? "",

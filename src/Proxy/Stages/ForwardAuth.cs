@@ -40,7 +40,7 @@ internal static class ForwardAuth
         var writer = new HeadWriter(request.Memory.HeadBuffer);
         // Use HEAD if the client did. A rejection by the service is forwarded to the client, and a response to HEAD must have no body.
         writer.Add(request.Head.Method == RequestMethod.Head ? "HEAD "u8 : "GET "u8);
-        writer.AddLatin1(login.Target);
+        writer.AddLatin1(login.Target.Text);
         writer.Add(" HTTP/1.1\r\nX-Login-Service: "u8);
         writer.AddLatin1(login.Backend);
         writer.Add("\r\n"u8);

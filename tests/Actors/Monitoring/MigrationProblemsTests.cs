@@ -49,7 +49,10 @@ public sealed class MigrationProblemsTests
     [InlineData("stored member", null)]
     [InlineData("sender of heartbeats", true)]
     [InlineData("unknown host", false)]
-    public void Only_an_unknown_host_without_heartbeats_is_a_router_whose_vip_counts_as_served(string host, bool? isUnserved)
+    [InlineData("sender of heartbeats", null, true)]
+    [InlineData("unknown host", false, true)]
+    public void Only_an_unknown_host_without_heartbeats_is_a_router_whose_vip_counts_as_served(
+        string host, bool? isUnserved, bool sharesOnlyVips = false)
     {
         _settings = _settings with { Seeds = host == "seed" ? [$"{Router}:4053"] : [] };
         var snapshot = Snapshots.Of(1) with { Roster = host == "stored member" ? [new("h2", $"{Router}:4053")] : [] };
@@ -61,7 +64,7 @@ public sealed class MigrationProblemsTests
         var clock = new ManualClock();
         clock.Advance(TimeSpan.FromSeconds(1));
 
-        var row = MigrationProblems.Find(new ClusterObservation(_settings, snapshot, wire, clock)).SingleOrDefault();
+        var row = MigrationProblems.Find(new(_settings, snapshot, wire, clock) { SharesOnlyVips = sharesOnlyVips }).SingleOrDefault();
 
         Assert.Equal(isUnserved, row?.Vips.Contains("v1"));
         Assert.Equal(host == "unknown host", row?.Text.Contains("migration", StringComparison.Ordinal) == true);

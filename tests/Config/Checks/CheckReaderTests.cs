@@ -31,7 +31,7 @@ public sealed class CheckReaderTests
     {
         var probe = Assert.IsType<HttpProbeSettings>(
             Good("type = https, uri = \"/alive\", sni = www.example.org, verify = none, expiry-warning = 0s"));
-        Assert.Equal("/alive", probe.Uri);
+        Assert.Equal("/alive", probe.Uri.Text);
         Assert.Equal(new TlsSettings("www.example.org", false, null, TimeSpan.Zero), probe.Tls);
     }
 
@@ -250,7 +250,7 @@ public sealed class CheckReaderTests
 
         Assert.Equal(backend.Check, inherited);
         Assert.Equal((TimeSpan.FromSeconds(60), 5, 9000, "10.77.0.14"), (own.Inter, own.Fall, own.Port, own.Host));
-        Assert.Equal("/alive", Assert.IsType<HttpProbeSettings>(own.Probe).Uri);
+        Assert.Equal("/alive", Assert.IsType<HttpProbeSettings>(own.Probe).Uri.Text);
     }
 
     [Fact]
@@ -377,7 +377,7 @@ public sealed class CheckReaderTests
             + "ha.backends.app.check { type = http, uri = \"/healthz\", method = HEAD, host = www.example.org, expect-status = 204, "
             + "disable-on-404 = true }").Services.Backends[0].Check!;
         var http = Assert.IsType<HttpProbeSettings>(check.Probe);
-        Assert.Equal(("HEAD", "/healthz", "www.example.org"), (http.Method, http.Uri, http.Host));
+        Assert.Equal(("HEAD", "/healthz", "www.example.org"), (http.Method, http.Uri.Text, http.Host));
         Assert.Equal([new StatusRange(204, 204)], http.Statuses.ToArray());
         Assert.True(http.DrainsOn404);
     }

@@ -49,6 +49,13 @@ public sealed class AdminReaderTests
     }
 
     [Theory]
+    [InlineData("bind = 9999", PbmLevel.Operator)]
+    [InlineData("bind = \"*:9999\"", PbmLevel.User)]
+    [InlineData("bind = \"*:9999\", level = operator", PbmLevel.Operator)]
+    public void Stats_socket_beyond_loopback_shows_no_clients_by_default(string keys, PbmLevel level) => Assert.Equal(
+        level, TestConfig.ReadValid($"{TestConfig.Node}ha.admin.haproxy-socket {{ {keys} }}").Admin.HaproxySocket!.Level);
+
+    [Theory]
     [InlineData("bind = admin.sock", "must be the absolute path of a socket file, at most 107 bytes, a port of 127.0.0.1")]
     [InlineData("bind = 70000", "must be the absolute path of a socket file")]
     [InlineData("mode = 668", "must be three octal digits")]

@@ -22,7 +22,8 @@ public sealed class AlertTargetReaderTests
             """);
 
         var pager = alerts.Targets[1];
-        Assert.Equal((AlertLevel.Bad, "alerts", "https://eu.test/", ""), (pager.MinLevel, pager.User, pager.PagerDutyUrl, pager.Webhook));
+        Assert.Equal(
+            (AlertLevel.Bad, "alerts", "https://eu.test/", ""), (pager.MinLevel, pager.User, pager.PagerDutyUrl.Text, pager.Webhook.Text));
         Assert.Equal(AlertLevel.Bad, alerts.MinLevel);
     }
 

@@ -29,7 +29,7 @@ public sealed class MonitorKeyTests
         var monitor = settings.Sites[0].Monitor!;
 
         Assert.Equal(server, settings.Backends.Single(each => each.Name == monitor.Backend).Servers[0].Address);
-        Assert.Equal(target, monitor.Target.PathAndQuery);
+        Assert.Equal(target, monitor.Target.Text);
         Assert.DoesNotContain("?", $"{monitor.Url} {monitor.Target}");
         Assert.Equal(url.Contains(".json"), monitor.Headers.Contains(new RouteHeader("X-Format", "json")));
         Assert.All(settings.Backends.Where(backend => backend.NeedsServers), backend =>

@@ -102,7 +102,7 @@ public sealed class WishAdviceTests : SiteProxyTest
     {
         var certificates = Follow(place, guess, setting).Frontends.SelectMany(frontend => frontend.Tls?.Acme ?? []);
 
-        Assert.Contains("acme-staging", $"{Assert.Single(certificates).Directory}");
+        Assert.Contains("acme-staging", Assert.Single(certificates).Directory.Text);
     }
 
     [Theory]

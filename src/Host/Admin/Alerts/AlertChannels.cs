@@ -25,10 +25,10 @@ internal static class AlertChannels
         // Each recipient is a target, so that retries for a rejected one do not flood the others.
         foreach (var recipient in target.MailTo.Distinct())
             yield return new($"mail to {recipient}", (alert, cancel) => SendMailAsync(settings, recipient, alert, cancel));
-        if (target.Webhook.Length > 0)
-            yield return new("webhook", (alert, cancel) => CallWebhookAsync(new Uri(target.Webhook), alert, cancel));
-        if (target.Ntfy.Length > 0)
-            yield return new("ntfy", (alert, cancel) => PublishToNtfyAsync(new Uri(target.Ntfy), alert, cancel));
+        if (!target.Webhook.IsEmpty)
+            yield return new("webhook", (alert, cancel) => CallWebhookAsync(target.Webhook.ToUri(), alert, cancel));
+        if (!target.Ntfy.IsEmpty)
+            yield return new("ntfy", (alert, cancel) => PublishToNtfyAsync(target.Ntfy.ToUri(), alert, cancel));
         if (target.PagerDutyKey.Length > 0)
             yield return new("pagerduty", (alert, cancel) => PagerDutyEvents.SendAsync(target, alert, cancel)) { IsPerCause = true };
         if (!target.Program.IsEmpty)
@@ -37,7 +37,7 @@ internal static class AlertChannels
 
     private static async Task SendMailAsync(AlertSettings settings, string recipient, Alert alert, CancellationToken cancel)
     {
-        var server = new Uri(settings.Smtp.Length > 0 ? settings.Smtp : "smtp://127.0.0.1");
+        var server = settings.Smtp.IsEmpty ? new Uri("smtp://127.0.0.1") : settings.Smtp.ToUri();
         var login = AlertWebClient.LoginOf(server);
         var name = settings.MailHelo.Length > 0 ? settings.MailHelo : await AlertMailer.FindFullHostNameAsync(cancel);
         using var client = new AlertMailer { LocalDomain = name };

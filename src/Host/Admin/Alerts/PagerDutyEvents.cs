@@ -24,12 +24,12 @@ internal static class PagerDutyEvents
             var trigger = CreateEvent(target, entry, "trigger");
             trigger["client"] = "HaActors";
             trigger["payload"] = CreatePayload(alert);
-            await client.SendAsync(new Uri(target.PagerDutyUrl), trigger, cancel);
+            await client.SendAsync(target.PagerDutyUrl.ToUri(), trigger, cancel);
         }
 
         // A notice and a test are closed from the start, and no recovery follows.
         if (hasEnded || entry.State == AlertState.Closed)
-            await client.SendAsync(new Uri(target.PagerDutyUrl), CreateEvent(target, entry, "resolve"), cancel);
+            await client.SendAsync(target.PagerDutyUrl.ToUri(), CreateEvent(target, entry, "resolve"), cancel);
     }
 
     private static JsonObject CreateEvent(AlertTargetSettings target, AlertEntry entry, string action) => new()

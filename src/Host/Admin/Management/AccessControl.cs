@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net;
 using System.Net.Sockets;
 using HaActors.Config;
 
@@ -45,10 +44,20 @@ internal sealed class AccessControl(PbmSettings settings, WorkerDetector? worker
     /// <summary>True for root, the node's own account and members of the configured group, but not for a worker.</summary>
     public bool IsPrivileged(Caller caller) => HasFullAccess(caller) && !IsWorker(caller);
 
-    /// <summary>True for a client on another machine that may read only the state.</summary>
-    public bool IsRemoteViewer(Socket client) => settings.Remote < PbmLevel.Operator
-        && client is { RemoteEndPoint: IPEndPoint from, LocalEndPoint: IPEndPoint to }
-        && !IPAddress.IsLoopback(from.Address) && !from.Address.Equals(to.Address);
+    /// <summary>True for a worker, and for a client on another machine that may read only the state.</summary>
+    public bool IsViewer(Socket client)
+    {
+        try
+        {
+            var caller = Caller.Identify(client);
+            return caller.IsLocal ? IsWorker(caller) : settings.Remote < PbmLevel.Operator;
+        }
+        catch (ObjectDisposedException)
+        {
+            // The client has left while its command was running.
+            return true;
+        }
+    }
 
     private bool IsWorker(Caller caller) => workers?.MayBeWorker(caller) == true;
 

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
@@ -25,8 +24,15 @@ internal sealed record Caller(bool IsLocal, uint? User, IReadOnlyList<uint> Grou
     /// <summary>The inode of a local client's TCP socket.</summary>
     public string Inode { get; private init; } = "";
 
-    public static Caller Identify(Socket client) =>
-        client.AddressFamily == AddressFamily.Unix ? FromUnixSocket(client) : FromTcpSocket(client);
+    public static Caller Identify(Socket client) => client.AddressFamily == AddressFamily.Unix
+        ? FromUnixSocket(client)
+        : Identify((IPEndPoint)client.RemoteEndPoint!, (IPEndPoint)client.LocalEndPoint!);
+
+    /// <summary>Identifies a TCP client. A dual-stack socket is listed in the IPv6 table, with IPv4-mapped addresses.</summary>
+    public static Caller Identify(IPEndPoint clientEnd, IPEndPoint serverEnd) =>
+        FindSocketOwner("/proc/self/net/tcp", Unmap(clientEnd), Unmap(serverEnd))
+        ?? FindSocketOwner("/proc/self/net/tcp6", ToV6(clientEnd), ToV6(serverEnd))
+        ?? new Caller(IsLocalAddress(Unmap(clientEnd).Address), User: null, []);
 
     /// <summary>Returns the process at the other end of a Unix socket.</summary>
     public static uint ReadProcessId(Socket socket) => ReadCredentials(socket)[0];
@@ -86,50 +92,34 @@ internal sealed record Caller(bool IsLocal, uint? User, IReadOnlyList<uint> Grou
         }
     }
 
-    private static Caller FromTcpSocket(Socket client)
-    {
-        var (clientEnd, serverEnd) = ((IPEndPoint)client.RemoteEndPoint!, (IPEndPoint)client.LocalEndPoint!);
-        return FindSocketOwner(clientEnd, serverEnd) ?? new Caller(IsLocalAddress(clientEnd.Address), User: null, []);
-    }
-
     /// <summary>
     /// Looks up the client's socket in the kernel's table (proc_net_tcp.txt). The kernel lists an orphaned socket as owned by root and
     /// without an inode, so such entries must be ignored.
     /// </summary>
-    private static Caller? FindSocketOwner(IPEndPoint clientEnd, IPEndPoint serverEnd)
+    private static Caller? FindSocketOwner(string table, IPEndPoint clientEnd, IPEndPoint serverEnd)
     {
-        const string established = "01";
-        // Search both tables, because a dual-stack socket is listed in the IPv6 table, with IPv4-mapped addresses.
-        foreach (var (file, prefix) in new[] { ("/proc/self/net/tcp", ""), ("/proc/self/net/tcp6", Mapped) })
+        var local = FormatAsHex(clientEnd);
+        var remote = FormatAsHex(serverEnd);
+        foreach (var line in File.Exists(table) ? File.ReadLines(table) : [])
         {
-            if (!File.Exists(file))
+            // The columns are: sl local_address rem_address st tx_queue:rx_queue tr:tm->when retrnsmt uid timeout inode …
+            if (!line.Contains(local, StringComparison.Ordinal))
                 continue;
-            var (local, remote) = (prefix + FormatAsHex(clientEnd), prefix + FormatAsHex(serverEnd));
-            foreach (var line in File.ReadLines(file))
-            {
-                // The columns are: sl local_address rem_address st tx_queue:rx_queue tr:tm->when retrnsmt uid timeout inode …
-                if (!line.Contains(local, StringComparison.Ordinal))
-                    continue;
-                var fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-                if (fields.Length > 9 && fields[1] == local && fields[2] == remote && fields[3] == established && fields[9] != "0")
-                    return new Caller(IsLocal: true, uint.Parse(fields[7], CultureInfo.InvariantCulture), []) { Inode = fields[9] };
-            }
+            var fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+            if (fields.Length > 9 && fields[1] == local && fields[2] == remote && fields[9] != "0")
+                return new Caller(IsLocal: true, uint.Parse(fields[7], CultureInfo.InvariantCulture), []) { Inode = fields[9] };
         }
 
         return null;
     }
 
-    /// <summary>The IPv4-mapped prefix ::ffff:0:0/96 as the kernel prints it, with each 32-bit word in the machine's byte order.</summary>
-    private static readonly string Mapped = BitConverter.IsLittleEndian ? "0000000000000000FFFF0000" : "00000000000000000000FFFF";
+    /// <summary>The kernel prints each 32-bit word of an address in the machine's byte order.</summary>
+    private static string FormatAsHex(IPEndPoint end) =>
+        $"{string.Concat(end.Address.GetAddressBytes().Chunk(4).Select(word => $"{BitConverter.ToUInt32(word):X8}"))}:{end.Port:X4}";
 
-    private static string FormatAsHex(IPEndPoint end)
-    {
-        var address = end.Address.MapToIPv4().GetAddressBytes();
-        var word = BitConverter.IsLittleEndian
-            ? BinaryPrimitives.ReadUInt32LittleEndian(address)
-            : BinaryPrimitives.ReadUInt32BigEndian(address);
-        return $"{word:X8}:{end.Port:X4}";
-    }
+    private static IPEndPoint ToV6(IPEndPoint end) => new(end.Address.MapToIPv6(), end.Port);
+
+    private static IPEndPoint Unmap(IPEndPoint end) => end.Address.IsIPv4MappedToIPv6 ? new(end.Address.MapToIPv4(), end.Port) : end;
 
     private static bool IsLocalAddress(IPAddress address) => IPAddress.IsLoopback(address) || NetworkInterface.GetAllNetworkInterfaces()
         .SelectMany(link => link.GetIPProperties().UnicastAddresses)

@@ -73,10 +73,12 @@ internal sealed record PbmCommand(
         var repeated = Arguments.Where(argument => argument.IsRepeatable).ToDictionary(
             argument => argument.Name,
             argument => switches.Where(given => argument.Switches.Contains(given.Switch)).Select(given => given.Value).ToArray());
-        var result = await InvokeAsync(new Invocation(node, values, progress, disconnected) { Repeated = repeated });
+        var run = new Invocation(node, values, line => progress(node.Origin.Redact(line)), disconnected) { Repeated = repeated };
+        var result = await InvokeAsync(run);
+        var text = node.Origin.Redact(result.Text);
 
         // Without the cells, pbm prints the text, which has all columns.
-        return isWide ? result with { Table = null } : result;
+        return isWide || text != result.Text ? result with { Text = text, Table = null } : result;
     }
 
     /// <summary>Calls the handler and converts an exception to a failed result.</summary>
@@ -132,6 +134,11 @@ internal sealed record CommandOrigin(string Issuer, bool IsAuthenticated = false
 
     /// <summary>True if the kernel has identified it as root or the node's own account.</summary>
     public bool IsOwner { get; init; }
+
+    /// <summary>True for a reader without a login or a local account. It is lazy, because identifying a TCP client is slow.</summary>
+    public Lazy<bool> IsViewer { get; init; } = new(value: false);
+
+    public string Redact(string text) => ViewerText.Hide(text) is var shown && shown != text && IsViewer.Value ? shown : text;
 }
 
 /// <summary>One run of a command.</summary>

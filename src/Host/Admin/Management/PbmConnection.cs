@@ -30,7 +30,6 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
 
     private readonly FrameStream _stream = new(socket);
     private readonly bool _isOwner = server.Access.IsOwner(socket);
-    private readonly bool _isRemoteViewer = server.Access.IsRemoteViewer(socket);
 
     // Only the socket file authenticates a client. A root process on the TCP port may be a proxy or a tunnel for other users.
     private readonly bool _isAuthenticated = socket.AddressFamily == AddressFamily.Unix && !isGuest;
@@ -161,6 +160,7 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
         {
             IsInteractive = request.IsInteractive,
             IsOwner = _isOwner,
+            IsViewer = new(() => server.Access.IsViewer(socket)),
         };
         var node = server.Node with { Origin = origin };
         var result = await command.RunAsync(
@@ -176,8 +176,6 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
 
         void Queue(Answer response)
         {
-            if (_isRemoteViewer && OperatorAddresses.Hide(response.Text) is var shown && shown != response.Text)
-                response = response with { Text = shown, Table = null };
             if (!responses.TryWrite(response))
                 Close();
         }

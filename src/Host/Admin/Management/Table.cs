@@ -38,7 +38,7 @@ internal sealed record Table<TReply, TRow>(Func<NodeConsole, Task<TReply>> Query
 
     public Table<TReply, TRow> WithWarning(Func<TReply, string?> warningOf) => this with { WarningOf = warningOf };
 
-    /// <summary>Removes from each row what the pages' read-only users may not see.</summary>
+    /// <summary>Removes from each row what viewers may not see.</summary>
     public Table<TReply, TRow> WithPublicRows(Func<TRow, TRow> redact) => this with { Redact = redact };
 
     /// <summary>Replaces the one line for each row in the output format table.</summary>
@@ -53,14 +53,18 @@ internal sealed record Table<TReply, TRow>(Func<NodeConsole, Task<TReply>> Query
         {
             RowType = typeof(TRow),
             ReadTable = (node, format) => ReadAsync(node, palette, name: "", format),
-            ReadPublicTable = Redact is null
-                ? null
-                : (node, format) => (this with { RowsOf = reply => RowsOf(reply).Select(Redact) }).ReadAsync(node, palette, "", format),
+            ReadPublicTable = Redact is null ? null : (node, format) => ForViewers().ReadAsync(node, palette, name: "", format),
         };
 
-        Task<CommandResult> Run(Invocation run) =>
-            run.Console.ExecuteAsync(run.Output, format => ReadAsync(run.Console, palette, filter is null ? "" : run[filter.Name], format));
+        Task<CommandResult> Run(Invocation run)
+        {
+            var table = Redact is not null && run.Node.Origin.IsViewer.Value ? ForViewers() : this;
+            var name = filter is null ? "" : run[filter.Name];
+            return run.Console.ExecuteAsync(run.Output, format => table.ReadAsync(run.Console, palette, name, format));
+        }
     }
+
+    private Table<TReply, TRow> ForViewers() => this with { RowsOf = reply => RowsOf(reply).Select(Redact!) };
 
     private async Task<CommandResult> ReadAsync(NodeConsole node, string palette, string name, RowFormat format)
     {

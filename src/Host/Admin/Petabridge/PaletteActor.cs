@@ -1,6 +1,7 @@
 using Akka.Actor;
 using HaActors.Config;
 using HaActors.Host.Admin.Management;
+using HaActors.PbmProtocol;
 using Petabridge.Cmd;
 using Petabridge.Cmd.Host;
 
@@ -11,11 +12,15 @@ internal sealed class PaletteActor : CommandHandlerActor
 {
     private readonly ManagedNode _node;
     private readonly PbmLevel _level;
+    private readonly WorkerDetector? _workers;
     private readonly CancellationTokenSource _disconnected = new();
+    private ClientEndpoints? _client;
 
-    public PaletteActor(CommandPalette palette, PbmCommand[] commands, ManagedNode node, PbmLevel level) : base(palette)
+    public PaletteActor(CommandPalette palette, PbmCommand[] commands, ManagedNode node, PbmLevel level, WorkerDetector? workers)
+        : base(palette)
     {
-        (_node, _level) = (node, level);
+        (_node, _level, _workers) = (node, level, workers);
+        Receive<ClientEndpoints>(client => _client = client);
         foreach (var command in commands)
             Process(command.Name, request => Run(command, request));
     }
@@ -36,10 +41,23 @@ internal sealed class PaletteActor : CommandHandlerActor
             return;
         }
 
+        var caller = new Lazy<Caller?>(() => _client is { } ends ? Caller.Identify(ends.Client, ends.Server) : null);
+        if (command.Level > PbmLevel.User && IsWorker(caller.Value))
+        {
+            client.Tell(new ErroredCommandResponse($"{command} is refused, because this connection may come from the node's worker."));
+            return;
+        }
+
+        var origin = _node.Origin with { IsViewer = new(() => IsViewer(caller.Value)) };
         var switches = request.Arguments.Select(given => (given.Item1, given.Item2));
-        command.RunAsync(_node, switches, line => client.Tell(new CommandResponse(line, false)), _disconnected.Token).PipeTo(
+        var node = _node with { Origin = origin };
+        command.RunAsync(node, switches, line => client.Tell(new CommandResponse(line, false)), _disconnected.Token).PipeTo(
             client, Self, result => result.Ok
                 ? (object)new CommandResponse(result.Warning is null ? result.Text : $"{result.Text}\n{result.Warning}")
                 : new ErroredCommandResponse(result.Text));
     }
+
+    private bool IsWorker(Caller? caller) => caller is not null && _workers?.MayBeWorker(caller) == true;
+
+    private bool IsViewer(Caller? caller) => caller is { IsLocal: true } ? IsWorker(caller) : _level < PbmLevel.Operator;
 }

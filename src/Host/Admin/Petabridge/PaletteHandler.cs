@@ -13,10 +13,10 @@ internal sealed class PaletteHandler(CommandPalette palette, Props props) : Comm
 {
     public override Props HandlerProps => props;
 
-    public static PaletteHandler Create(string name, PbmCommand[] commands, ManagedNode node, PbmLevel level)
+    public static PaletteHandler Create(string name, PbmCommand[] commands, ManagedNode node, PbmLevel level, WorkerDetector? workers)
     {
         var palette = new CommandPalette(name, commands.Select(ToDefinition).ToArray());
-        return new PaletteHandler(palette, Props.Create(() => new PaletteActor(palette, commands, node, level)));
+        return new PaletteHandler(palette, Props.Create(() => new PaletteActor(palette, commands, node, level, workers)));
     }
 
     // Petabridge.Cmd does not document the type of its argument builder, so this code relies on type inference and never names it.

@@ -29,8 +29,8 @@ internal sealed class TokenRevoker(Invitations own, IRolloutNetwork network, IRo
         var isFound = id != Invitations.All && count > 0;
         if (!isFound && unreached.Count > 0)
         {
-            text += $", but {NameList.Format(unreached)} did not confirm. A token from there stays valid until it expires "
-                + "or that node stops. Run this command there too.";
+            text += $", but {NameList.Format(unreached)} did not confirm. If such a node is stopped, its tokens have ended and nothing "
+                + "is left to do. If it runs, they stay valid until they expire: run this command there too.";
             return (count, new CommandResult(false, text));
         }
 

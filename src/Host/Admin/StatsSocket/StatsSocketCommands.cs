@@ -119,9 +119,9 @@ internal sealed class StatsSocketCommands
         if (_all.FirstOrDefault(command => command.Matches(words)) is not { } found)
             return FormatUnknownCommand(words, session.Level);
         // Tools compare the first line with HAProxy's.
-        if (found.Level > session.SocketLevel && found.IsStricterThanHaproxy)
+        if (found.IsStricterThanHaproxy && found.Level > session.SocketLevel)
             return "Permission denied\nThis command needs ha.admin.haproxy-socket.level = admin.\n";
-        if (found.Level > session.Level)
+        if (!session.Permits(found.Level))
             return "Permission denied\n";
         try
         {
@@ -148,7 +148,7 @@ internal sealed class StatsSocketCommands
     /// <summary>Reports a command that has not arrived whole, and does not run.</summary>
     public void Skip(string[] words, StatsSocketSessionState session)
     {
-        if (_all.FirstOrDefault(command => command.Matches(words)) is { } found && found.Level <= session.Level)
+        if (_all.FirstOrDefault(command => command.Matches(words)) is { } found && session.Permits(found.Level))
             found.Skip?.Invoke(words[found.Name.Length..]);
     }
 

@@ -8,7 +8,7 @@ namespace HaActors.Host.Admin.StatsSocket;
 /// One client of the statistics socket. As in HAProxy, the connection closes once all received lines have run, unless the client has
 /// sent <c>prompt</c>. Semicolons separate commands on one line.
 /// </summary>
-internal sealed class StatsSocketConnection(Socket socket, StatsSocketCommands commands, PbmLevel level)
+internal sealed class StatsSocketConnection(Socket socket, StatsSocketCommands commands, Lazy<PbmLevel> level)
 {
     /// <summary>In bytes; the size of HAProxy's buffer.</summary>
     public const int MaxLineLength = 16384;

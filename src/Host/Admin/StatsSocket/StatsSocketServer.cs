@@ -1,7 +1,9 @@
+using System.Net;
 using System.Net.Sockets;
 using HaActors.Actors.Admin;
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
+using HaActors.Host.Admin.Management;
 
 namespace HaActors.Host.Admin.StatsSocket;
 
@@ -23,12 +25,14 @@ internal sealed class StatsSocketServer : IDisposable
     private readonly PbmLevel _level;
     private readonly EventTally _tally;
     private readonly CancellationTokenSource _stop = new();
+    private readonly WorkerDetector? _workers;
     private Task? _accepting;
     private int _clients;
 
-    private StatsSocketServer(HaproxySocketSettings? settings, string node, EventTally tally)
+    private StatsSocketServer(HaproxySocketSettings? settings, string node, EventTally tally, WorkerDetector? workers)
     {
         (_tally, _level) = (tally, settings?.Level ?? PbmLevel.None);
+        _workers = workers;
         _source = new StatsSocketContext(node);
         _commands = new StatsSocketCommands(_source);
         if (settings is null)
@@ -39,7 +43,8 @@ internal sealed class StatsSocketServer : IDisposable
     /// <param name="settings">Null turns the socket off.</param>
     /// <param name="tally">Counts rejected clients.</param>
     /// <exception cref="IOException">The endpoint is in use or not available.</exception>
-    public static StatsSocketServer Start(HaproxySocketSettings? settings, string node, EventTally tally) => new(settings, node, tally);
+    public static StatsSocketServer Start(HaproxySocketSettings? settings, string node, EventTally tally, WorkerDetector? workers = null) =>
+        new(settings, node, tally, workers);
 
     /// <summary>
     /// Directs commands to the console. Until the first call, clients wait in the backlog: the protocol has no error status, so a tool
@@ -90,12 +95,26 @@ internal sealed class StatsSocketServer : IDisposable
         }
     }
 
+    /// <summary>
+    /// A worker only reads. The kernel forgets the owner of a closed TCP socket, and scripts do close without waiting for the reply. Such a
+    /// client therefore counts as a worker only if the worker has a server on this port.
+    /// </summary>
+    private PbmLevel GetLevel(Socket client)
+    {
+        var caller = Caller.Identify(client);
+        var isWorker = _workers?.MayBeWorker(caller) == true && (caller.User is not null || IsServerPort(client));
+        return isWorker ? PbmLevel.User : _level;
+    }
+
+    private bool IsServerPort(Socket client) => client.LocalEndPoint is IPEndPoint own && _source.RequiredConsole.Settings.Backends
+        .Any(backend => backend.Balancing.KeepsPort || backend.Servers.Any(server => server.Port == own.Port));
+
     private async Task ServeAsync(Socket client)
     {
         try
         {
             using (client)
-                await new StatsSocketConnection(client, _commands, _level).ServeAsync(_stop.Token);
+                await new StatsSocketConnection(client, _commands, new(() => GetLevel(client))).ServeAsync(_stop.Token);
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException or ObjectDisposedException)
         {

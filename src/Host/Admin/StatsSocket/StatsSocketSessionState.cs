@@ -3,13 +3,20 @@ using HaActors.Config;
 namespace HaActors.Host.Admin.StatsSocket;
 
 /// <summary>The per-connection settings of a stats socket client.</summary>
-internal sealed class StatsSocketSessionState(PbmLevel level, TimeSpan timeout)
+/// <param name="granted">Lazy, because identifying a TCP client is slow and most clients only read.</param>
+internal sealed class StatsSocketSessionState(Lazy<PbmLevel> granted, TimeSpan timeout)
 {
-    /// <summary>The access level. A client can only lower it.</summary>
-    public PbmLevel Level { get; set; } = level;
+    private PbmLevel? _lowered;
 
-    /// <summary>The level that the configuration gives the socket.</summary>
-    public PbmLevel SocketLevel { get; } = level;
+    /// <summary>The access level. A client can only lower it.</summary>
+    public PbmLevel Level
+    {
+        get => _lowered ?? SocketLevel;
+        set => _lowered = value;
+    }
+
+    /// <summary>The level with which the connection began.</summary>
+    public PbmLevel SocketLevel => granted.Value;
 
     /// <summary>The idle timeout.</summary>
     public TimeSpan Timeout { get; set; } = timeout;
@@ -21,4 +28,6 @@ internal sealed class StatsSocketSessionState(PbmLevel level, TimeSpan timeout)
     public List<string>? Payload { get; set; }
 
     public bool IsOver { get; set; }
+
+    public bool Permits(PbmLevel level) => level <= PbmLevel.User || level <= Level;
 }

@@ -333,7 +333,7 @@ internal sealed partial class StatusPages : IAsyncDisposable
         var isViewer = !context.User.IsInRole(PageAuthentication.Operator);
         var read = (isViewer ? table.ReadPublicTable : null) ?? table.ReadTable!;
         var result = _console is { } console ? await console.ExecuteAsync(() => read(console, format)) : NotInService;
-        return isViewer ? result with { Text = OperatorAddresses.Hide(result.Text) } : result;
+        return isViewer ? result with { Text = ViewerText.Hide(result.Text) } : result;
     }
 
     /// <summary>Keeps the web server from handling process signals, which belong to the node.</summary>

@@ -14,7 +14,7 @@ internal static class CheckRequest
         if (!http.PhpVariables.IsEmpty)
             return FastCgiCheck.CreateRequest(http, http.Host ?? authority, headers, body);
         var version = http.RequestForm == CheckRequestForm.Bare10 ? "1.0" : "1.1";
-        string[] lines = [$"{http.Method} {http.Uri} HTTP/{version}", .. headers, "", ""];
+        string[] lines = [$"{http.Method} {http.Uri.Text} HTTP/{version}", .. headers, "", ""];
         return [.. Encoding.UTF8.GetBytes(string.Join("\r\n", lines)), .. body];
     }
 

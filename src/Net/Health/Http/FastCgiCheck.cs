@@ -18,8 +18,8 @@ internal static class FastCgiCheck
         [
             new("GATEWAY_INTERFACE", "CGI/1.1"), new("SERVER_PROTOCOL", "HTTP/1.1"), new("SERVER_SOFTWARE", "haactors"),
             new("REDIRECT_STATUS", "200"), new("SERVER_NAME", host), new("SERVER_PORT", "80"), new("REMOTE_ADDR", "127.0.0.1"),
-            new("REQUEST_METHOD", http.Method), new("REQUEST_URI", http.Uri), new("CONTENT_LENGTH", $"{body.Length}"),
-            new("QUERY_STRING", http.Uri.Split('?', 2).ElementAtOrDefault(1) ?? ""),
+            new("REQUEST_METHOD", http.Method), new("REQUEST_URI", http.Uri.Text), new("CONTENT_LENGTH", $"{body.Length}"),
+            new("QUERY_STRING", http.Uri.Text.Split('?', 2).ElementAtOrDefault(1) ?? ""),
             new("CONTENT_TYPE", fields.Find(field => field.Name == "HTTP_CONTENT_TYPE")?.Value ?? ""),
             .. fields, .. http.PhpVariables,
         ];

@@ -27,7 +27,8 @@ internal sealed class Http2Request(CheckSettings check, HttpProbeSettings http, 
 
     public static HttpRequestMessage CreateMessage(HttpProbeSettings settings)
     {
-        var request = new HttpRequestMessage(HttpMethod.Get, $"{(settings.Tls is null ? "http" : "https")}://{settings.Host}{settings.Uri}")
+        var scheme = settings.Tls is null ? "http" : "https";
+        var request = new HttpRequestMessage(HttpMethod.Get, $"{scheme}://{settings.Host}{settings.Uri.Text}")
         {
             Version = HttpVersion.Version20,
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,

@@ -17,7 +17,7 @@ internal sealed class MonitorProbe(CheckSettings check, PageProbeSettings page, 
     /// <summary>Returns the query that a template of PHP's fallback gives a request.</summary>
     public Func<string, PageProbeSettings, string>? ExpandQuery { get; init; }
 
-    private string Path => _request.Uri.Split('?')[0];
+    private string Path => _request.Uri.Path;
 
     public async Task<ProbeResult> RunAsync(CancellationToken cancel)
     {
@@ -50,7 +50,7 @@ internal sealed class MonitorProbe(CheckSettings check, PageProbeSettings page, 
     private Task<ProbeResult> RequestAsync(PhpVariable[] variables, CancellationToken cancel)
     {
         // PHP's routers get the URL with its prefix.
-        var url = page.MonitorUrl!.Value.PathAndQuery;
+        var url = page.MonitorUrl!.Value;
         var request = variables.Length == 0 ? _request : _request with { Uri = url, PhpVariables = [.. variables] };
         return page.Pool.UsesHttp2
             ? new Http2MonitorRequest(check, page with { Request = _request }, server, time).SendAsync(cancel)

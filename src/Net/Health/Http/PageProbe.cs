@@ -15,13 +15,13 @@ internal sealed class PageProbe(CheckSettings check, PageProbeSettings page, Pro
     public async Task<ProbeResult> RunAsync(CancellationToken cancel)
     {
         var request = page.Request with { Host = page.Request.Host ?? server.FormatAuthority(page.Request.Tls is null ? 80 : 443) };
-        HashSet<string> visited = [request.Host + request.Uri];
+        HashSet<string> visited = [request.Host + request.Uri.Text];
         while (true)
         {
             var (result, status, location) = await FetchAsync(request, cancel).ConfigureAwait(false);
             if (status >= 500)
                 return result with { Code = ProbeCode.L7STS, Detail = $"status {status}" };
-            if (visited.Count > MaxRedirects || Follow(request, location) is not { } next || !visited.Add(next.Host + next.Uri))
+            if (visited.Count > MaxRedirects || Follow(request, location) is not { } next || !visited.Add(next.Host + next.Uri.Text))
                 return status > 0 ? result with { Page = result.Page ?? new(status) } : result;
             request = next;
         }
@@ -35,7 +35,7 @@ internal sealed class PageProbe(CheckSettings check, PageProbeSettings page, Pro
             return new(await stream.RunAsync(cancel).ConfigureAwait(false), stream.LastStatus, stream.LastLocation);
         }
 
-        var probe = new HttpProbe(check, request with { PhpVariables = [.. ListPhpVariables(request.Uri)] }, server, time);
+        var probe = new HttpProbe(check, request with { PhpVariables = [.. ListPhpVariables(request.Uri.Text)] }, server, time);
         return new(await probe.RunAsync(cancel).ConfigureAwait(false), probe.LastStatus, probe.LastLocation);
     }
 
@@ -50,7 +50,7 @@ internal sealed class PageProbe(CheckSettings check, PageProbeSettings page, Pro
     /// <summary>Returns null if there is no redirect, or it leaves the site.</summary>
     private HttpProbeSettings? Follow(HttpProbeSettings request, string? location)
     {
-        if (location is null || !Uri.TryCreate($"http://{request.Host}{request.Uri}", UriKind.Absolute, out var current)
+        if (location is null || !Uri.TryCreate($"http://{request.Host}{request.Uri.Text}", UriKind.Absolute, out var current)
             || !Uri.TryCreate(current, location, out var next) || next.Scheme is not ("http" or "https"))
         {
             return null;

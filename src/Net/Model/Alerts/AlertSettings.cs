@@ -24,7 +24,7 @@ public sealed record AlertSettings
     public string MailHelo { get; init; } = "";
 
     /// <summary>A URL with the scheme smtp or smtp+starttls.</summary>
-    public string Smtp { get; init; } = "";
+    public RequestUrl Smtp { get; init; } = "";
 
     public string Ping { get; init; } = "";
 

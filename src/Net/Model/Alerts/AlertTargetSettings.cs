@@ -8,16 +8,16 @@ public sealed record AlertTargetSettings(string Name)
 {
     public ImmutableArray<string> MailTo { get; init; } = [];
 
-    public string Webhook { get; init; } = "";
+    public RequestUrl Webhook { get; init; } = "";
 
     /// <summary>The URL of a topic.</summary>
-    public string Ntfy { get; init; } = "";
+    public RequestUrl Ntfy { get; init; } = "";
 
     /// <summary>The integration key of a service, 32 characters.</summary>
     public string PagerDutyKey { get; init; } = "";
 
     /// <summary>The endpoint of the Events API v2.</summary>
-    public string PagerDutyUrl { get; init; } = "";
+    public RequestUrl PagerDutyUrl { get; init; } = "";
 
     public ImmutableArray<string> Program { get; init; } = [];
 
@@ -29,7 +29,7 @@ public sealed record AlertTargetSettings(string Name)
     /// <summary>The sites, services and frontends whose alerts it gets, without aliases. Empty for all alerts.</summary>
     public ImmutableArray<string> Sites { get; init; } = [];
 
-    public bool HasChannel => !MailTo.IsEmpty || Webhook.Length > 0 || Ntfy.Length > 0 || PagerDutyKey.Length > 0 || !Program.IsEmpty;
+    public bool HasChannel => !MailTo.IsEmpty || !Webhook.IsEmpty || !Ntfy.IsEmpty || PagerDutyKey.Length > 0 || !Program.IsEmpty;
 
     /// <summary>Returns its path in the configuration, and none of its secrets.</summary>
     public override string ToString() => Name.Length == 0 ? "ha.alerts" : $"ha.alerts.targets.{Name}";

@@ -10,7 +10,7 @@ namespace HaActors.Net.Model.Checks;
 /// <param name="Statuses">The statuses that count as success; not empty.</param>
 /// <param name="Tls">Null: plain http.</param>
 public sealed record HttpProbeSettings(
-    string Method, string Uri, string? Host, ImmutableArray<StatusRange> Statuses, TlsSettings? Tls = null) : ProbeSettings
+    string Method, RequestUrl Uri, string? Host, ImmutableArray<StatusRange> Statuses, TlsSettings? Tls = null) : ProbeSettings
 {
     public CheckRequestForm RequestForm { get; init; }
 

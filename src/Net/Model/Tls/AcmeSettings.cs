@@ -8,7 +8,7 @@ namespace HaActors.Net.Model.Tls;
 /// <summary>A certificate that the cluster obtains by ACME (RFC 8555): a frontend's <c>tls.acme</c> block.</summary>
 /// <param name="Names">1-100 DNS names in lower case, which may start with <c>*.</c>.</param>
 /// <param name="Directory">The CA's directory URL.</param>
-public sealed record AcmeSettings(ImmutableArray<string> Names, string Directory)
+public sealed record AcmeSettings(ImmutableArray<string> Names, RequestUrl Directory)
 {
     public const string Http01 = "http-01", TlsAlpn01 = "tls-alpn-01", Dns01 = "dns-01";
 
@@ -60,10 +60,11 @@ public sealed record AcmeSettings(ImmutableArray<string> Names, string Directory
 
     /// <summary>Identifies the certificate on all nodes and in their state files. Frontends with the same id share a certificate.</summary>
     public string Id =>
-        Ids.GetValue(this, each => Hash([each.Directory, each.UsesRsa ? "rsa" : "ecdsa", .. each.Names.Order(StringComparer.Ordinal)]));
+        Ids.GetValue(
+            this, each => Hash([each.Directory.Text, each.UsesRsa ? "rsa" : "ecdsa", .. each.Names.Order(StringComparer.Ordinal)]));
 
     /// <summary>Identifies the ACME account on all nodes and in their state files.</summary>
-    public string AccountId => Hash([Directory, Email, EabKeyId]);
+    public string AccountId => Hash([Directory.Text, Email, EabKeyId]);
 
     /// <summary>The names that no wildcard in the list covers. Let's Encrypt rejects an order that has any others.</summary>
     public ImmutableArray<string> GetNamesToOrder() =>

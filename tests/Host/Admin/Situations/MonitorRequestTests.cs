@@ -200,14 +200,14 @@ public sealed class MonitorRequestTests : IProbeFactory
     IProbe IProbeFactory.Create(string backend, CheckSettings check, ServerSettings server)
     {
         var request = ((PageProbeSettings)check.Probe).Request;
-        _requests.Add(request.Host + request.Uri);
+        _requests.Add(request.Host + request.Uri.Text);
         var (status, location) = _respond(_requests[^1]);
         if (status == Hangs)
             return new HangingProbe();
         var page = new PageResponse(status) { Location = location, SetsCookie = _setsCookie };
         if (!request.Statuses.Any(range => status >= range.Min && status <= range.Max))
             return new FixedProbe(new(ProbeCode.L7STS, $"status {status}", default) { Page = page });
-        return (request.Uri == "/" ? "first" : request.Uri).Contains(request.ExpectedText, StringComparison.Ordinal)
+        return (request.Uri.Text == "/" ? "first" : request.Uri.Text).Contains(request.ExpectedText, StringComparison.Ordinal)
             ? new FixedProbe(new(ProbeCode.L7OK, $"status {status}", default) { Page = page })
             : new FixedProbe(new(ProbeCode.L7STS, "no text", default) { Page = page with { LacksText = true } });
     }

@@ -52,7 +52,7 @@ public sealed class PageChecksTests
 
         var request = ((PageProbeSettings)PageChecks.Create(ServiceMap.Of(settings), backend, backend.Servers[0]).Probe).Request;
 
-        Assert.Equal(("GET", "shop.test", uri, true), (request.Method, request.Host, request.Uri, PageChecks.ResemblesVisit(backend)));
+        Assert.Equal(("GET", "shop.test", uri, true), (request.Method, request.Host, request.Uri.Text, PageChecks.ResemblesVisit(backend)));
         Assert.Equal(
             [
                 "User-Agent: haactors-status", "X-Forwarded-For: 127.0.0.1", "X-Forwarded-Host: shop.test", "X-Forwarded-Proto: http",

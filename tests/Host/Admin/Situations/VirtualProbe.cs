@@ -8,7 +8,7 @@ internal sealed class VirtualProbe(CheckSettings check, long sentAt) : IProbe
 {
     private readonly TaskCompletionSource<ProbeResult> _result = new();
 
-    public string Uri => ((PageProbeSettings)check.Probe).Request.Uri;
+    public string Uri => ((PageProbeSettings)check.Probe).Request.Uri.Text;
 
     public bool HasEnded => _result.Task.IsCompleted;
 

@@ -1,6 +1,8 @@
+using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using HaActors.Actors.Admin;
+using HaActors.Host.Admin.Management;
 using HaActors.Host.Admin.StatsSocket;
 using HaActors.Tests.Shared;
 
@@ -12,6 +14,21 @@ public sealed class StatsSocketServerTests : IDisposable
     private readonly SocketUnderTest _node = new();
 
     public void Dispose() => _node.Dispose();
+
+    [Fact]
+    public void Script_that_closes_without_reading_the_reply_is_not_mistaken_for_a_worker()
+    {
+        var endpoint = new IPEndPoint(IPAddress.Loopback, TestPorts.Next());
+        var settings = SocketUnderTest.Settings(_node.Path) with { Endpoint = endpoint };
+        using var server = StatsSocketServer.Start(settings, "h1", new EventTally(), new WorkerDetector(() => []));
+        using (var client = new TcpClient("127.0.0.1", endpoint.Port))
+            client.Client.Send("disable server app/s1\n"u8);
+
+        server.Attach(_node.Console);
+
+        Assert.True(_node.Events.TryTake(out var executed, TimeSpan.FromSeconds(20)));
+        Assert.Equal("app/s1", executed.Subject);
+    }
 
     [Fact]
     public void Multiple_commands_on_one_connection_are_executed_until_quit()

@@ -63,6 +63,16 @@ public sealed class StatusPagesTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Tables_show_a_limit_without_its_rule()
+    {
+        _pages.Console = Console();
+        using var response = await _client.GetAsync("/tables");
+        var page = await response.Content.ReadAsStringAsync();
+        Assert.Contains("crowd", page);
+        Assert.DoesNotContain("conn-rate", page);
+    }
+
+    [Fact]
     public async Task Metrics_use_the_Prometheus_text_format()
     {
         _pages.Console = Console();

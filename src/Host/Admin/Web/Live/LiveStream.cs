@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using HaActors.Actors.Admin;
+using HaActors.Host.Admin.Commands;
 using Microsoft.AspNetCore.Http;
 
 namespace HaActors.Host.Admin.Web.Live;
@@ -34,7 +35,7 @@ internal sealed class LiveStream(string node, LiveFeed feed, CsrfGuard guard, Ev
         {
             await SendAsync(context, "hello", JsonSerializer.SerializeToUtf8Bytes(hello), end.Token);
             await foreach (var (name, json) in feed.FollowAsync(end.Token))
-                await SendAsync(context, name, isOperator ? json : Issuers.Remove(json), end.Token);
+                await SendAsync(context, name, isOperator ? json : ViewerText.Hide(json), end.Token);
         }
         catch (OperationCanceledException)
         {

@@ -111,7 +111,7 @@ internal sealed partial class PageCommands(Func<NodeConsole?> console, Func<Aler
     {
         var result = console() is { } node ? await query(node) : new CommandResult(false, "this node is not in service yet");
         RestApi.AddWarning(context.Response, result);
-        var text = context.User.IsInRole(PageAuthentication.Operator) ? result.Text : Issuers.Remove(result.Text);
+        var text = context.User.IsInRole(PageAuthentication.Operator) ? result.Text : ViewerText.Hide(result.Text);
         await WriteResponseAsync(context, result.Ok ? StatusCodes.Status200OK : StatusCodes.Status409Conflict, text);
     }
 
