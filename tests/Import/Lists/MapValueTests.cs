@@ -61,9 +61,8 @@ public sealed class MapValueTests : IDisposable
     {
         var import = Import(
             """
-            use_backend %[path,word(2,/),map(FILE,other)]
-            http-request set-query %[path,word(2,/),map(FILE,default)]
-            http-request set-query %[query]-found if { path,word(2,/) -m found }
+            http-request set-path /x%[hdr(x),word(2,-),map(FILE,default)]
+            use_backend %[hdr(x),word(2,-),map(FILE,other)]
             backend other
             mode http
             server b 10.0.10.5:80
@@ -71,8 +70,10 @@ public sealed class MapValueTests : IDisposable
             version is null ? null : new Version(version));
         using var proxy = new ImportedProxy(import.AssertValid());
 
-        Assert.Equal("other: GET /a/b?default-found HTTP/1.1", proxy.SendRequest("/a/b"));
-        Assert.Equal(isValue ? "other: GET /a?default-found HTTP/1.1" : "web: GET /a HTTP/1.1", proxy.SendRequest("/a"));
+        const string WithValue = "other: GET /xdefault HTTP/1.1";
+        Assert.Empty(import.Warnings);
+        Assert.Equal(WithValue, proxy.SendRequest("/", Ok, out _, "X: a-b\r\n"));
+        Assert.Equal(isValue ? WithValue : "web: GET /x HTTP/1.1", proxy.SendRequest("/", Ok, out _, "X: a\r\n"));
     }
 
     [Theory]
