@@ -8,7 +8,14 @@ namespace HaActors.Host.Preflight;
 /// <summary>The upgrade steps of release 0.13 that are no errors.</summary>
 internal sealed class ChangesSince012(ConfigResult read) : ReleaseChanges("0.12", read)
 {
+    public const string ForwardingStep = "the node now forwards only its services' connections and those of their servers. If this "
+        + "machine forwards other traffic, set net.ipv4.ip_forward = 1";
+
     private const string ForwardingFile = "/proc/sys/net/ipv4/ip_forward";
+
+    /// <summary>True while forwarding is enabled in the way in which a node enables it.</summary>
+    public static bool ForwardsPerInterface() => !IsOn(ForwardingFile)
+        && Directory.EnumerateDirectories("/proc/sys/net/ipv4/conf").Any(folder => IsOn(Path.Combine(folder, "forwarding")));
 
     protected override Change[] ListChanges() =>
     [
@@ -47,13 +54,10 @@ internal sealed class ChangesSince012(ConfigResult read) : ReleaseChanges("0.12"
         new(
             from token in Settings.Admin.Http?.Tokens ?? [] where token.Level == PbmLevel.Admin select $"token {token.Name}",
             "the level admin can read all secrets. After the upgrade, give a token for deployments level = deploy"),
-        new(
-            Frontends(frontend => frontend.Kernel is { IsDirect: false } && !IsRouter()),
-            "the node now forwards only its services' connections and those of their servers. If this machine forwards other traffic, "
-            + "set net.ipv4.ip_forward = 1 first"),
+        new(Frontends(frontend => frontend.Kernel is { IsDirect: false } && !IsOn(ForwardingFile)), $"{ForwardingStep} first"),
     ];
 
-    private static bool IsRouter() => File.Exists(ForwardingFile) && File.ReadAllText(ForwardingFile).Trim() != "0";
+    private static bool IsOn(string sysctl) => File.Exists(sysctl) && File.ReadAllText(sysctl).Trim() != "0";
 
     private Change[] ListDatabaseChanges() =>
     [
