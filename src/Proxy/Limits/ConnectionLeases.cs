@@ -60,6 +60,6 @@ internal sealed class ConnectionLeases(RateTable others)
                 _leased[source] = open;
         }
 
-        return leases.Chunk(LimitCountBatch.MaxRecords).Select(chunk => others.CreateBatch(origin: 0, window: 0, version, [.. chunk], now));
+        return leases.Chunk(LimitCountBatch.MaxRecords).Select(chunk => others.CreateBatch(origin: 0, id: 0, version, [.. chunk], now));
     }
 }

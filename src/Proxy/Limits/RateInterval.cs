@@ -3,45 +3,50 @@ using HaActors.Net.Traffic.Limits;
 namespace HaActors.Proxy.Limits;
 
 /// <summary>
-/// What one worker has counted for one key in a span of time, in 24 bytes. Its amount only grows, apart from refunds, so of two copies the
-/// larger is the newer. Times are loop time in milliseconds.
+/// What one worker has counted for one key since a point in time, in 16 bytes: a busy key has six of these. Its amount only grows, apart
+/// from refunds, so of two copies the larger is the newer. Times are loop time in milliseconds.
 /// </summary>
 internal struct RateInterval : ISlabItem
 {
-    public const int MaxOrigins = 1 << 12;
+    public const int MaxOrigins = 1 << 10;
+    public const int IdMask = (1 << 9) - 1;
+
+    /// <summary>The <see cref="Spread"/> of a whole period.</summary>
+    public const int FullSpread = (1 << 4) - 1;
 
     private const int OriginShift = 40;
-    private const long ChangedBit = 1L << 62;
-    private const long UnboundedBit = 1L << 61;
+    private const int IdShift = 50;
+    private const int SpreadShift = 59;
+    private const long ChangedBit = 1L << 63;
 
     public int Next;
 
-    private readonly uint _first;
-    private long _bits;     // the flags, the origin and the amount
+    private readonly uint _start;
+    private long _bits;     // all but the start
 
-    public RateInterval(int origin, uint id, IntervalCount count, bool isUnbounded = false)
+    public RateInterval(int origin, long id, long start, int spread = 0)
     {
-        _first = (uint)count.First;
-        _bits = ((long)origin << OriginShift) | (isUnbounded ? UnboundedBit : 0);
-        Amount = count.Amount;
-        Span = (int)Math.Max(0, count.Last - count.First);
-        Id = id;
+        _start = (uint)start;
+        _bits = ((long)origin << OriginShift) | ((id & IdMask) << IdShift) | ((long)spread << SpreadShift);
     }
 
     /// <summary>The position of the worker in <see cref="RateOrigins"/>; 0 for this one.</summary>
     public readonly int Origin => (int)(_bits >> OriginShift) & (MaxOrigins - 1);
 
-    /// <summary>Identifies the interval among those of its key and origin. For open connections, it is the version of the count.</summary>
-    public uint Id { get; }
+    /// <summary>
+    /// Identifies the interval among the unexpired ones of its key and origin. For open connections, it is the version of the count. It
+    /// wraps around.
+    /// </summary>
+    public readonly int Id => (int)(_bits >> IdShift) & IdMask;
+
+    /// <summary>The part of a period over which the amount is spread. Only release 0.12 sends counts with one.</summary>
+    public readonly int Spread => (int)(_bits >> SpreadShift) & FullSpread;
 
     public long Amount
     {
         readonly get => _bits & IntervalCount.MaxAmount;
         set => _bits = (_bits & ~IntervalCount.MaxAmount) | Math.Min(value, IntervalCount.MaxAmount);
     }
-
-    /// <summary>The time from the first count to the last.</summary>
-    public int Span { get; set; }
 
     /// <summary>True until the node has collected this amount.</summary>
     public bool IsChanged
@@ -50,17 +55,15 @@ internal struct RateInterval : ISlabItem
         set => _bits = value ? _bits | ChangedBit : _bits & ~ChangedBit;
     }
 
-    /// <summary>True for a count of release 0.12, which covers a whole period.</summary>
-    public readonly bool IsUnbounded => (_bits & UnboundedBit) != 0;
-
     int ISlabItem.Next { readonly get => Next; set => Next = value; }
 
-    /// <summary>Returns the time since the first count. It may be slightly negative, because each loop reads the clock itself.</summary>
+    /// <summary>Returns the time since the start. It may be slightly negative, because each loop reads the clock itself.</summary>
     public readonly long AgeAt(long now)
     {
-        var age = (uint)now - _first;
+        var age = (uint)now - _start;
         return age > uint.MaxValue - TimeSpan.MillisecondsPerMinute ? (int)age : age;
     }
 
-    public readonly IntervalCount ToCount(long now) => new(Amount, now - AgeAt(now), now - AgeAt(now) + Span);
+    public readonly bool IsNewerThan(in RateInterval other) =>
+        Id == other.Id ? Amount > other.Amount : ((Id - other.Id) & IdMask) <= IdMask / 2;
 }

@@ -1,5 +1,4 @@
 using System.Numerics;
-using HaActors.Net.Traffic.Limits;
 
 namespace HaActors.Proxy.Limits;
 
@@ -39,14 +38,12 @@ internal sealed class RateShard(RateTable table, ulong seed, int share, int slac
         {
             var start = _window.GetStart(now, FindMinAge(head, now));
             var id = _window.GetId(start, latest == 0 ? null : _intervals[latest].Id);
-            latest = head = _intervals.Add(new RateInterval(0, id, new IntervalCount(0, start, start)) { Next = head });
+            latest = head = _intervals.Add(new RateInterval(0, id, start) { Next = head });
         }
 
         ref var interval = ref _intervals[latest];
         interval.Amount += amount;
         interval.IsChanged = true;
-        if (!_window.Decays)
-            interval.Span = (int)Math.Max(interval.Span, interval.AgeAt(now));
         _keys.MarkChanged(slot);
         return total;
     }
@@ -61,9 +58,6 @@ internal sealed class RateShard(RateTable table, ulong seed, int share, int slac
             var offset = interval.AgeAt(countedAt);
             if (interval.Origin != 0 || offset < 0)
                 continue;
-            // The time of the count before it is not known, and must not be overestimated.
-            if (offset == interval.Span)
-                interval.Span = 0;
             if (offset < _window.Period && --interval.Amount == 0)
                 _intervals.Remove(ref link);
             break;
@@ -116,7 +110,7 @@ internal sealed class RateShard(RateTable table, ulong seed, int share, int slac
             link = ref _intervals[link].Next;
         if (link == 0)
             link = _intervals.Add(interval with { Next = 0 });
-        else if ((interval.Id, interval.Amount).CompareTo((_intervals[link].Id, _intervals[link].Amount)) > 0)
+        else if (interval.IsNewerThan(_intervals[link]))
             _intervals[link] = interval with { Next = _intervals[link].Next };
     }
 
@@ -228,7 +222,7 @@ internal sealed class RateShard(RateTable table, ulong seed, int share, int slac
             return;
         var expired = now - (2 * _window.Lifetime);
         if (table.Connections?.GetCount(_keys.KeyAt(slot)) > 0)
-            _keys.HeadAt(slot) = _intervals.Add(new RateInterval(0, 0, new IntervalCount(0, expired, expired)));
+            _keys.HeadAt(slot) = _intervals.Add(new RateInterval(0, 0, expired));
         else
             _keys.Remove(slot);
     }

@@ -6,9 +6,6 @@ namespace HaActors.Proxy.Limits;
 // Exchanges counts with the node's copy, with other workers and with peers.
 internal sealed partial class RateTable
 {
-    // Release 0.12 sends its rates as version 0, and passes on the version of others.
-    private const long BoundedVersion = 1;
-
     private readonly ConcurrentDictionary<UInt128, long> _clearedAt = new(concurrencyLevel: 1, capacity: 1);
     private long _allClearedAt = long.MinValue;
 
@@ -18,21 +15,24 @@ internal sealed partial class RateTable
     /// <summary>Returns the rates of all origins. They may change during the enumeration.</summary>
     public IEnumerable<LimitCountBatch> ReadAll(Func<long> clock) => _isLeased ? [] : ToBatches(Read(takesChanges: false), clock);
 
-    public LimitCountBatch CreateBatch(int origin, long window, long version, List<(UInt128, IntervalCount)> counts, long now) =>
-        new(Frontend, Name, Rule, _origins[origin], window, version, LimitCountBatch.Pack(counts, now));
+    public LimitCountBatch CreateBatch(int origin, int id, long version, List<(UInt128, IntervalCount)> counts, long now)
+    {
+        var (originId, window) = _origins.Expand(origin, id);
+        return new LimitCountBatch(Frontend, Name, Rule, originId, window, version, LimitCountBatch.Pack(counts, now));
+    }
 
     /// <summary>Adds the counts of another origin. The result does not depend on the order of batches, or on duplicates.</summary>
     public void Merge(LimitCountBatch batch, long now)
     {
-        var origin = _origins.Register(batch.Origin, now);
+        var origin = _origins.Register(batch.Origin, batch.Window, now);
         if (origin < 0)
             OnOverflow();
         if (origin <= 0)
             return;
-        var id = (uint)(_isLeased ? batch.Version : batch.Window);
+        var id = _isLeased ? batch.Version : batch.Window;
         foreach (var (key, count) in batch.Unpack(now))
         {
-            var interval = new RateInterval(origin, id, count, isUnbounded: batch.Version < BoundedVersion);
+            var interval = Window.ToInterval(origin, id, count);
             if (Window.GetTimeLeft(interval, now) <= 0 || count.Last < _clearedAt.GetValueOrDefault(key, _allClearedAt))
                 continue;
             var shard = ShardOf(key);
@@ -72,23 +72,23 @@ internal sealed partial class RateTable
 
     private IEnumerable<LimitCountBatch> ToBatches(IEnumerable<(UInt128 Key, RateInterval Interval)> intervals, Func<long> clock)
     {
-        Dictionary<(int Origin, uint Id, long Version), List<(UInt128, IntervalCount)>> open = [];
+        Dictionary<(int Origin, int Id), List<(UInt128, IntervalCount)>> open = [];
         foreach (var (key, interval) in intervals)
         {
             var now = clock();
             if (Window.GetTimeLeft(interval, now) <= 0)
                 continue;
-            var batch = (interval.Origin, interval.Id, Version: interval.IsUnbounded ? 0 : BoundedVersion);
+            var batch = (interval.Origin, interval.Id);
             if (!open.TryGetValue(batch, out var counts))
                 open[batch] = counts = [];
-            counts.Add((key, interval.ToCount(now)));
+            counts.Add((key, Window.ToCount(interval, now)));
             if (counts.Count < LimitCountBatch.MaxRecords)
                 continue;
-            yield return CreateBatch(batch.Origin, batch.Id, batch.Version, counts, now);
+            yield return CreateBatch(batch.Origin, batch.Id, version: 0, counts, now);
             counts.Clear();
         }
 
         foreach (var (batch, counts) in open.Where(each => each.Value.Count > 0))
-            yield return CreateBatch(batch.Origin, batch.Id, batch.Version, counts, clock());
+            yield return CreateBatch(batch.Origin, batch.Id, version: 0, counts, clock());
     }
 }

@@ -1,9 +1,11 @@
+using HaActors.Net.Traffic.Limits;
+
 namespace HaActors.Proxy.Limits;
 
 /// <summary>The arithmetic of a <see cref="RateTable"/>: which counts share an interval, and what an interval weighs as it ages.</summary>
 /// <remarks>
-/// A sliding window never overestimates: once an interval's first count has left the period, only its last one still counts. An interval
-/// admits at most a quarter of the limit plus one, so a period admits at most 1.25 times the limit.
+/// A sliding window never overestimates: an interval expires whole when its first count leaves the period. It admits at most a quarter of
+/// the limit after that count, so a period admits at most 1.25 times the limit.
 /// </remarks>
 /// <param name="Period">In milliseconds.</param>
 /// <param name="Decays">
@@ -19,18 +21,28 @@ internal readonly record struct RateWindow(long Period, bool Decays)
     /// <summary>How long a count has any weight.</summary>
     public long Lifetime => Decays ? 2 * Period : Period;
 
-    public long GetTimeLeft(in RateInterval interval, long now) => Lifetime + interval.Span - interval.AgeAt(now);
+    public long GetTimeLeft(in RateInterval interval, long now) => Lifetime + GetSpan(interval) - interval.AgeAt(now);
+
+    public RateInterval ToInterval(int origin, long id, IntervalCount count)
+    {
+        var spread = Math.Clamp((count.Last - count.First) * RateInterval.FullSpread / Period, 0, RateInterval.FullSpread);
+        return new RateInterval(origin, id, count.First, (int)spread) { Amount = count.Amount };
+    }
+
+    public IntervalCount ToCount(in RateInterval interval, long now)
+    {
+        var start = now - interval.AgeAt(now);
+        return new IntervalCount(interval.Amount, start, start + GetSpan(interval));
+    }
 
     public long Weigh(in RateInterval interval, long now)
     {
         var age = interval.AgeAt(now);
         if (age < Period)
             return interval.Amount;
-        if (age >= Lifetime + interval.Span)
-            return 0;
         if (Decays)
-            return interval.Amount * (Lifetime - age) / Period;
-        return interval.IsUnbounded ? interval.ToCount(now).AmountAfter(now - Period) : Math.Min(interval.Amount, 1);
+            return interval.Amount * Math.Max(0, Lifetime - age) / Period;
+        return ToCount(interval, now).AmountAfter(now - Period);
     }
 
     /// <summary>True if a new count belongs to the latest interval.</summary>
@@ -41,8 +53,8 @@ internal readonly record struct RateWindow(long Period, bool Decays)
         var age = latest.AgeAt(now);
         if (Decays)
             return age < Period;
-        // Two counts are always exact. Those above the limit are not admitted, so they need no bound.
-        var fits = latest.Amount + amount <= Math.Max(2, (max / 4) + 1) || total > max;
+        // Counts above the limit are not admitted, so they need no bound.
+        var fits = latest.Amount + amount <= (max / 4) + 1 || total > max;
         return age <= 0 || (fits && age < Period / MinIntervalsPerPeriod);
     }
 
@@ -51,9 +63,11 @@ internal readonly record struct RateWindow(long Period, bool Decays)
     public long GetStart(long now, long? age) => Decays ? now - (age.GetValueOrDefault() % Period) : now;
 
     /// <summary>Numbers the intervals of each period, so that most keys have the same IDs and share a batch.</summary>
-    public uint GetId(long start, uint? latest)
+    public long GetId(long start, int? latest)
     {
-        var first = (uint)(start / Period * IdsPerPeriod);
-        return latest is { } known && known - first < IdsPerPeriod ? known + 1 : first;
+        var first = start / Period * IdsPerPeriod;
+        return latest is { } known && ((known - first) & RateInterval.IdMask) < IdsPerPeriod ? known + 1 : first;
     }
+
+    private long GetSpan(in RateInterval interval) => interval.Spread * Period / RateInterval.FullSpread;
 }

@@ -94,6 +94,34 @@ public sealed class RatePromiseTests
     }
 
     [Fact]
+    public void Key_that_is_always_busy_takes_at_most_140_bytes()
+    {
+        const int keys = 50_000;
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var table = new RateTable("www", Limit);
+        for (var now = 0L; now < 3 * Period; now += Period / 10)
+        {
+            for (var key = 0u; key < keys; key++)
+                table.Add(key, now, 1, max: 100);
+        }
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, keys * 140);
+    }
+
+    [Fact]
+    public void Counts_of_a_peer_are_passed_on_with_their_whole_window_numbers()
+    {
+        var table = new RateTable("www", Limit);
+        long[] windows = [1_048_576, 1_048_575];
+        var counts = LimitCountBatch.Pack([(Client, new IntervalCount(1, 0, 0))], 0);
+
+        foreach (var window in windows)
+            table.Merge(new LimitCountBatch("www", "r", table.Rule, Origin: 5, window, Version: 0, counts), 0);
+
+        Assert.Equal(windows, table.ReadAll(() => 0).Select(batch => batch.Window).OrderDescending());
+    }
+
+    [Fact]
     public void Steady_count_of_a_peer_with_release_0_12_expires_evenly()
     {
         var table = new RateTable("www", Limit);

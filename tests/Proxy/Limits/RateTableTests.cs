@@ -175,6 +175,23 @@ public sealed class RateTableTests
     }
 
     [Fact]
+    public void Peer_follows_open_connections_through_thousands_of_versions()
+    {
+        var (here, there) = (new ConnectionLeases(New(Open)), New(Open));
+        for (var now = Start; now < Start + (2000 * 250); now += 500)
+        {
+            Assert.True(here.TryAdd(Client));
+            var opened = here.TakeChanges(now).ToList();
+            Merge(there, opened, now);
+            Assert.Equal(1, there.Get(Client, now));
+
+            here.Remove(Client);
+            Merge(there, [.. here.TakeChanges(now + 250), .. opened], now + 250);
+            Assert.Equal(0, there.Get(Client, now + 250));
+        }
+    }
+
+    [Fact]
     public void Connection_counts_of_a_dead_node_expire_and_are_not_replicated_further()
     {
         var (dead, peer) = (new ConnectionLeases(New(Open)), New(Open));
