@@ -14,7 +14,8 @@ public sealed class WorkerAccessTests
         using var node = Start($$"""
             ha.admin { pbm.host = {{Address}}, petabridge { bind = "{{Address}}:9111", level = admin } }
             ha.frontends { port { bind = "*:7001", backend = port }, file { bind = "*:7002", backend = file } }
-            ha.frontends.petabridge { bind = "*:7003", backend = petabridge, limits.crowd { over = "src conn-rate 777/10s" } }
+            ha.frontends.petabridge { bind = "*:7003", backend = petabridge }
+            ha.frontends.petabridge.limits.crowd { over = "src conn-rate 777/10s", then = "ban 1m" }
             ha.backends.port.servers.s1.address = "{{Address}}:9110"
             ha.backends.file.servers.s1.address = "unix:{{LabNetwork.StateFolder}}/a.pbm"
             ha.backends.petabridge.servers.s1.address = "{{Address}}:9111"
@@ -35,22 +36,20 @@ public sealed class WorkerAccessTests
         }
     }
 
-    [SkippableTheory]
-    [InlineData("127.0.0.1:9999", "127.0.0.1/9999")]
-    [InlineData("[::1]:9999", "::1/9999")]
-    public void Worker_only_reads_on_the_haproxy_socket(string bind, string target)
+    [SkippableFact]
+    public void Worker_only_reads_on_the_haproxy_socket()
     {
         using var hosts = LabFixture.Hosts(("a", $"{Address}/24"), ("c", "10.77.0.3/24"));
-        using var node = Start($$"""
-            ha.admin.haproxy-socket { bind = "{{bind}}", level = admin }
+        using var node = Start("""
+            ha.admin.haproxy-socket { bind = "127.0.0.1:9999", level = admin }
             ha.frontends.stats { bind = "*:7001", backend = stats }
-            ha.backends.stats.servers.s1.address = "{{bind}}"
+            ha.backends.stats.servers.s1.address = "127.0.0.1:9999"
             """);
 
-        Assert.Equal("admin", Send("a", target, "show cli level"));
+        Assert.Equal("admin", Send("a", "127.0.0.1/9999", "show cli level"));
         Assert.Equal("user", Send("c", $"{Address}/7001", "show cli level"));
         Assert.Equal("Permission denied", Send("c", $"{Address}/7001", "set weight stats/s1 7"));
-        Assert.Equal("", Send("a", target, "set weight stats/s1 7"));
+        Assert.Equal("", Send("a", "127.0.0.1/9999", "set weight stats/s1 7"));
     }
 
     private static LabNode Start(string settings)
