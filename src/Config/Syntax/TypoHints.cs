@@ -16,12 +16,16 @@ internal static partial class TypoHints
     public static string FindLineHint(string line)
     {
         var text = string.Concat(HoconTokenizer.Split(line).Select(token => Simplify(line, token)));
-        return text.AsSpan().IndexOfAny(Typographic) >= 0 ? TypographicQuotesHint
-            : text.Contains(FileText.Unreadable) ? $"; it {FileText.InvalidEncoding}"
-            : SingleQuotedPattern().IsMatch(text) ? "; single quotes are not valid: use \""
-            : text.Contains(';') ? "; a semicolon is not a separator: use a comma"
-            : SecondKeyOnLinePattern().Match(text) is { Success: true } next ? $"; a comma is missing before {next.Groups["key"].Value}"
-            : "";
+        if (text.AsSpan().IndexOfAny(Typographic) >= 0)
+            return TypographicQuotesHint;
+        if (text.Contains(FileText.Unreadable))
+            return $"; it {FileText.InvalidEncoding}";
+        if (SingleQuotedPattern().IsMatch(text))
+            return "; single quotes are not valid: use \"";
+        if (text.Contains(';'))
+            return "; a semicolon is not a separator: use a comma";
+        var next = SecondKeyOnLinePattern().Match(text);
+        return next.Success ? $"; a comma is missing before {next.Groups["key"].Value}" : "";
     }
 
     /// <summary>Returns a hint for an invalid value, or empty if there is none.</summary>

@@ -14,12 +14,16 @@ internal sealed class BanFormat() : LineFormat<Ban>("haactors-bans 1")
         + $"{(ban.KeptUnixMs > ban.EndUnixMs || ban.OriginalUnixMs is not null ? $"\t{ban.KeptUnixMs}" : "")}"
         + $"{(ban.OriginalUnixMs is null ? "" : $"\t{ban.OriginalUnixMs}")}");
 
-    protected override Ban? ParseLine(string line) =>
-        line.Split('\t') is [var network, var set, var end, var state, var node, var cause, .. var kept]
-            && ParseNumber(set) is { } setMs && ParseNumber(end) is { } endMs && ParseNumber(kept is [] ? end : kept[0]) is { } keptMs
+    protected override Ban? ParseLine(string line)
+    {
+        if (line.Split('\t') is not [var network, var set, var end, var state, var node, var cause, .. var kept])
+            return null;
+        var original = kept is [_, var text, ..] ? ParseNumber(text) : null;
+        return ParseNumber(set) is { } setMs && ParseNumber(end) is { } endMs && ParseNumber(kept is [] ? end : kept[0]) is { } keptMs
             && new Ban(network, setMs, endMs, state == "lifted", node, cause) { KeptUnixMs = keptMs } is { IsValid: true } ban
-            ? ban with { OriginalUnixMs = kept is [_, var original, ..] ? ParseNumber(original) : null }
+            ? ban with { OriginalUnixMs = original }
             : null;
+    }
 
     private static long? ParseNumber(string text) => long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 }

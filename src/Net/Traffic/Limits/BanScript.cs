@@ -132,7 +132,14 @@ internal sealed record BanRules(
 internal readonly record struct BanShape(bool IsV6, int Length)
 {
     /// <summary>Ends the names of its sets.</summary>
-    public string Suffix => (IsV6 ? "6" : "4") + (BanScript.ClientShapes.Contains(this) ? "" : $"_{Length}");
+    public string Suffix
+    {
+        get
+        {
+            var version = IsV6 ? "6" : "4";
+            return BanScript.ClientShapes.Contains(this) ? version : $"{version}_{Length}";
+        }
+    }
 
     /// <summary>The expression for the network of a packet's sender.</summary>
     public string Source

@@ -87,8 +87,12 @@ internal static class UriNormalizer
     {
         for (var i = 0; i < text.Length; i++)
         {
-            var isHexLetter = (text[i] | 0x20) is >= 'a' and <= 'f' && text[..i] is [.., (byte)'%'] or [.., (byte)'%', _];
-            buffer[i] = (byte)(!isHexLetter ? text[i] : isUpper ? text[i] & ~0x20 : text[i] | 0x20);
+            var isInEscape = text[..i] is [.., (byte)'%'] or [.., (byte)'%', _];
+            var lower = text[i] | 0x20;
+            if (isInEscape && lower is >= 'a' and <= 'f')
+                buffer[i] = (byte)(isUpper ? lower & ~0x20 : lower);
+            else
+                buffer[i] = text[i];
         }
 
         return buffer[..text.Length];

@@ -5,9 +5,9 @@ namespace HaActors.Lab.Tests.Import.Samples;
 /// <param name="Requests">What the kind of guard can tell apart.</param>
 internal sealed record AccessSetup(int Number, bool AcceptsProxy, string[] Lines, AccessRequest[] Requests) : IGeneratedSetup
 {
-    private const string Balancer = "127.0.0.50", Stranger = "127.0.0.51", Visitor = "192.0.2.7";
+    private const string Balancer = "127.0.0.50", UntrustedPeer = "127.0.0.51", Client = "192.0.2.7";
 
-    private static readonly string[] Addresses = [Balancer, Stranger, Visitor];
+    private static readonly string[] Addresses = [Balancer, UntrustedPeer, Client];
     private static readonly string?[] Logins = [null, "ann:new", "ann:old", "bob:new", "bob:old", "ANN:new"];
 
     public static int PerSeed => 30;
@@ -32,8 +32,8 @@ internal sealed record AccessSetup(int Number, bool AcceptsProxy, string[] Lines
         string[] DrawPeerRules()
         {
             var rule = $"tcp-request {Pick("connection", "connection", "connection", "session", "content")}";
-            var first = $"{{ src {Pick(Balancer, Visitor, $"-f {write("peers.lst", $"{Balancer}\n")}")} }}";
-            var second = $"{{ src {Pick(Stranger, Visitor)} }}";
+            var first = $"{{ src {Pick(Balancer, Client, $"-f {write("peers.lst", $"{Balancer}\n")}")} }}";
+            var second = $"{{ src {Pick(UntrustedPeer, Client)} }}";
             return Pick<string[]>(
                 [$"{rule} reject unless {first}"],
                 [$"{rule} reject if !{first} !{second}"],
@@ -76,7 +76,7 @@ internal sealed record AccessSetup(int Number, bool AcceptsProxy, string[] Lines
 
     private static IEnumerable<AccessRequest> ListStatisticsRequests() =>
         from path in new[] { "/secret", "/secret;csv", "/server.json" }
-        from request in new AccessRequest[] { new() { Peer = Balancer, Login = "ann:new" }, new() { Peer = Stranger } }
+        from request in new AccessRequest[] { new() { Peer = Balancer, Login = "ann:new" }, new() { Peer = UntrustedPeer } }
         select request with { Path = path };
 
     private static IEnumerable<AccessRequest> ListHostRequests() =>
