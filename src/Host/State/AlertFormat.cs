@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using HaActors.Actors.Model.Alerts;
 
 namespace HaActors.Host.State;
@@ -12,22 +11,16 @@ internal sealed class AlertFormat : StateFormat<AlertEntry[]>
     public override string Content => "sent alerts";
 
     public override byte[] Encode(AlertEntry[] value) =>
-        JsonSerializer.SerializeToUtf8Bytes(new StoredAlerts(Version, value), AlertJson.Default.StoredAlerts);
+        JsonSerializer.SerializeToUtf8Bytes(new StoredAlerts(Version, value), StateJson.Default.StoredAlerts);
 
     public override AlertEntry[] Decode(byte[] bytes)
     {
-        var stored = JsonSerializer.Deserialize(bytes, AlertJson.Default.StoredAlerts);
+        var stored = JsonSerializer.Deserialize(bytes, StateJson.Default.StoredAlerts);
         RequireVersion(stored?.Version, Version);
-        var invalid = Array.FindIndex(stored!.Alerts, entry => entry is null);
-        return invalid < 0 ? stored.Alerts : throw new InvalidDataException($"entry {invalid + 1} is invalid");
+        return RequireValid(stored!.Alerts, entry => entry is not null);
     }
 
     public override bool NeedsFile(AlertEntry[] value) => value.Length > 0;
 }
 
 internal sealed record StoredAlerts(int Version, AlertEntry[] Alerts);
-
-[JsonSourceGenerationOptions(
-    RespectRequiredConstructorParameters = true, RespectNullableAnnotations = true, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
-[JsonSerializable(typeof(StoredAlerts))]
-internal sealed partial class AlertJson : JsonSerializerContext;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using HaActors.Net.Discovery;
 
 namespace HaActors.Host.State;
@@ -12,21 +11,14 @@ internal sealed class DiscoveryFormat : StateFormat<DiscoveredList[]>
     public override string Content => "discovered servers";
 
     public override byte[] Encode(DiscoveredList[] value) =>
-        JsonSerializer.SerializeToUtf8Bytes(new StoredDiscovery(Version, value), DiscoveryJson.Default.StoredDiscovery);
+        JsonSerializer.SerializeToUtf8Bytes(new StoredDiscovery(Version, value), StateJson.Default.StoredDiscovery);
 
     public override DiscoveredList[] Decode(byte[] bytes)
     {
-        var stored = JsonSerializer.Deserialize(bytes, DiscoveryJson.Default.StoredDiscovery);
+        var stored = JsonSerializer.Deserialize(bytes, StateJson.Default.StoredDiscovery);
         RequireVersion(stored?.Version, Version);
-        return Array.FindIndex(stored!.Lists, list => list?.IsValid() != true) is var invalid and >= 0
-            ? throw new InvalidDataException($"entry {invalid + 1} is invalid")
-            : stored.Lists;
+        return RequireValid(stored!.Lists, list => list?.IsValid() == true);
     }
 }
 
 internal sealed record StoredDiscovery(int Version, DiscoveredList[] Lists);
-
-[JsonSourceGenerationOptions(
-    RespectRequiredConstructorParameters = true, RespectNullableAnnotations = true, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
-[JsonSerializable(typeof(StoredDiscovery))]
-internal sealed partial class DiscoveryJson : JsonSerializerContext;

@@ -29,9 +29,7 @@ internal sealed class IntentFormat(string cluster) : StateFormat<OperatorIntent>
                 $"it belongs to the cluster {PrintableText.From(content.Cluster)}, and ha.cluster.name is {cluster}");
         }
 
-        return Array.FindIndex(content.Entries, entry => entry is not { IsValid: true, HasValidValue: true }) is var invalid and >= 0
-            ? throw new InvalidDataException($"entry {invalid + 1} is invalid")
-            : OperatorIntent.Empty.Merge(content.Entries);
+        return OperatorIntent.Empty.Merge(RequireValid(content.Entries, entry => entry is { IsValid: true, HasValidValue: true }));
     }
 }
 

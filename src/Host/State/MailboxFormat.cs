@@ -19,12 +19,12 @@ internal sealed class MailboxFormat : StateFormat<StoredMailboxes>
         var file = value.Rules is { IgnoresDomain: true }
             ? new MailboxFile(Version, value.Offer, null, null) { ByName = new(value.Placement, rules) }
             : new MailboxFile(Version, value.Offer, value.Placement, rules);
-        return JsonSerializer.SerializeToUtf8Bytes(file with { MapDomains = value.MapDomains }, MailboxJson.Default.MailboxFile);
+        return JsonSerializer.SerializeToUtf8Bytes(file with { MapDomains = value.MapDomains }, StateJson.Default.MailboxFile);
     }
 
     public override StoredMailboxes Decode(byte[] bytes)
     {
-        var file = JsonSerializer.Deserialize(bytes, MailboxJson.Default.MailboxFile);
+        var file = JsonSerializer.Deserialize(bytes, StateJson.Default.MailboxFile);
         RequireVersion(file?.Version, Version);
         var (placement, encoded) = file!.ByName ?? new(file.Placement, file.Rules);
         if (file.Offer?.IsValid() == false || placement?.IsValid() == false)
@@ -49,8 +49,3 @@ internal sealed record MailboxFile(int Version, RulesOffer? Offer, MailboxPlacem
 }
 
 internal sealed record StoredPlacement(MailboxPlacement? Placement, byte[]? Rules);
-
-[JsonSourceGenerationOptions(
-    RespectRequiredConstructorParameters = true, RespectNullableAnnotations = true, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
-[JsonSerializable(typeof(MailboxFile))]
-internal sealed partial class MailboxJson : JsonSerializerContext;

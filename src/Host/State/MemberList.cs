@@ -100,11 +100,11 @@ internal sealed class MemberFormat : StateFormat<MemberList>
 
     public override bool NeedsFile(MemberList value) => value.NeedsFile;
 
-    public override byte[] Encode(MemberList value) => JsonSerializer.SerializeToUtf8Bytes(value, MemberJson.Default.MemberList);
+    public override byte[] Encode(MemberList value) => JsonSerializer.SerializeToUtf8Bytes(value, StateJson.Default.MemberList);
 
     public override MemberList Decode(byte[] bytes)
     {
-        var stored = JsonSerializer.Deserialize(bytes, MemberJson.Default.MemberList);
+        var stored = JsonSerializer.Deserialize(bytes, StateJson.Default.MemberList);
         RequireVersion(stored?.Version, MemberList.CurrentVersion);
         var endpoints = stored!.Members.Select(member => member?.Endpoint).Concat(stored.Seeds);
         return endpoints.All(endpoint => endpoint is not null && Endpoints.TryParseAddressPort(endpoint, out _))
@@ -113,8 +113,3 @@ internal sealed class MemberFormat : StateFormat<MemberList>
             : throw new InvalidDataException("the address of a member is invalid");
     }
 }
-
-[JsonSourceGenerationOptions(
-    RespectRequiredConstructorParameters = true, RespectNullableAnnotations = true, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
-[JsonSerializable(typeof(MemberList))]
-internal sealed partial class MemberJson : JsonSerializerContext;

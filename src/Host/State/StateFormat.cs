@@ -24,4 +24,11 @@ internal abstract class StateFormat<T>
         if (found != supported)
             throw new InvalidDataException($"it has format {found ?? 0}, and this release reads format {supported}");
     }
+
+    /// <param name="isValid">Receives null for a null in the file.</param>
+    protected static TEntry[] RequireValid<TEntry>(TEntry[] entries, Func<TEntry?, bool> isValid)
+    {
+        var invalid = Array.FindIndex(entries, entry => !isValid(entry));
+        return invalid < 0 ? entries : throw new InvalidDataException($"entry {invalid + 1} is invalid");
+    }
 }
