@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using System.Text;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 
@@ -64,18 +63,16 @@ internal static class BondFailover
     {
         var attributes = body[NetlinkMessage.LinkSize..];
         var info = NetlinkMessage.FindAttribute(attributes, NetlinkMessage.LinkKind);
-        var kind = Encoding.UTF8.GetString(NetlinkMessage.FindAttribute(info, NetlinkMessage.KindName).TrimEnd((byte)0));
+        var kind = NetlinkMessage.ReadText(info, NetlinkMessage.KindName);
         var bond = kind == "bond" ? NetlinkMessage.FindAttribute(info, NetlinkMessage.KindData) : [];
         var hasLocalParent = NetlinkMessage.FindAttribute(attributes, ParentNamespace).IsEmpty;
         return new Layer(
             MemoryMarshal.Read<int>(body[4..]),
-            hasLocalParent ? ReadNumber(attributes, NetlinkMessage.LinkParent) : 0,
-            ReadNumber(attributes, Master),
-            (long)ReadNumber(bond, Miimon) + ReadNumber(bond, DownDelay) + (ArpIntervals * (long)ReadNumber(bond, ArpInterval)));
+            hasLocalParent ? NetlinkMessage.ReadNumber(attributes, NetlinkMessage.LinkParent) : 0,
+            NetlinkMessage.ReadNumber(attributes, Master),
+            (long)NetlinkMessage.ReadNumber(bond, Miimon) + NetlinkMessage.ReadNumber(bond, DownDelay)
+            + (ArpIntervals * (long)NetlinkMessage.ReadNumber(bond, ArpInterval)));
     }
-
-    private static int ReadNumber(ReadOnlySpan<byte> attributes, ushort type) =>
-        NetlinkMessage.FindAttribute(attributes, type) is { Length: sizeof(int) } value ? MemoryMarshal.Read<int>(value) : 0;
 
     /// <param name="Parent">The index of the link that this one is stacked on, or 0.</param>
     /// <param name="Master">The index of the bridge or bond of which this link is a port, or 0.</param>

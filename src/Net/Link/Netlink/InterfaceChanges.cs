@@ -55,24 +55,16 @@ internal sealed class InterfaceChanges : IDisposable
         var end = NetlinkMessage.Begin(
             buffer, NetlinkMessage.GetAddress, NetlinkMessage.Request | NetlinkMessage.Dump, NetlinkMessage.AddressSize);
         buffer[NetlinkMessage.HeaderSize] = NetlinkMessage.Inet;
-        NetlinkMessage.End(buffer, end);
         var found = new Dictionary<int, IPAddress>();
-        if (socket.Send(buffer.AsSpan(0, end)) != 0)
-            return found;
-        for (var length = socket.Receive(buffer); length > 0; length = socket.Receive(buffer))
+        _ = NetlinkDump.TryRead(socket, buffer.AsSpan(0, end), buffer, NetlinkMessage.NewAddress, body =>
         {
-            ReadOnlySpan<byte> datagram = buffer.AsSpan(0, length);
-            while (NetlinkMessage.TryReadNext(ref datagram, out var type, out var body))
+            // struct ifaddrmsg: family, prefix length, flags, scope, index.
+            if (NetlinkAddressTable.IsOwnV4(body)
+                && NetlinkMessage.FindAttribute(body[NetlinkMessage.AddressSize..], NetlinkMessage.IfaLocal) is { Length: 4 } address)
             {
-                // struct ifaddrmsg: family, prefix length, flags, scope, index.
-                if (type == NetlinkMessage.NewAddress && NetlinkAddressTable.IsOwnV4(body)
-                    && NetlinkMessage.FindAttribute(body[NetlinkMessage.AddressSize..], NetlinkMessage.IfaLocal) is { Length: 4 } address)
-                {
-                    found.TryAdd(MemoryMarshal.Read<int>(body[4..]), new IPAddress(address));
-                }
+                found.TryAdd(MemoryMarshal.Read<int>(body[4..]), new IPAddress(address));
             }
-        }
-
+        });
         return found;
     }
 }

@@ -109,24 +109,11 @@ internal static class Macvlan
 
     private static int Execute(Span<byte> message, int end, Action<LinkDescription>? onLink)
     {
-        NetlinkMessage.End(message, end);
         using var socket = NetlinkSocket.TryOpen(out var errno);
-        if (socket is null || (errno = socket.Send(message[..end])) != 0)
+        if (socket is null)
             return errno;
         var buffer = new byte[32 * 1024];
-        for (var length = socket.Receive(buffer); length > 0; length = socket.Receive(buffer))
-        {
-            ReadOnlySpan<byte> datagram = buffer.AsSpan(0, length);
-            while (NetlinkMessage.TryReadNext(ref datagram, out var type, out var body))
-            {
-                if (type == NetlinkMessage.Error)
-                    return NetlinkMessage.ReadErrno(body);
-                if (type == NetlinkMessage.NewLink)
-                    onLink?.Invoke(ParseLink(body));
-            }
-        }
-
-        return 0;
+        return NetlinkDump.TryRead(socket, message[..end], buffer, NetlinkMessage.NewLink, body => onLink?.Invoke(ParseLink(body)));
     }
 
     private static LinkDescription ParseLink(ReadOnlySpan<byte> body)
@@ -134,11 +121,8 @@ internal static class Macvlan
         var attributes = body[NetlinkMessage.LinkSize..];
         return new LinkDescription(
             MemoryMarshal.Read<int>(body[4..]),
-            ReadStringAttribute(attributes, NetlinkMessage.LinkName),
-            ReadStringAttribute(NetlinkMessage.FindAttribute(attributes, NetlinkMessage.LinkKind), NetlinkMessage.KindName),
-            ReadStringAttribute(attributes, NetlinkMessage.LinkAlias));
+            NetlinkMessage.ReadText(attributes, NetlinkMessage.LinkName),
+            NetlinkMessage.ReadText(NetlinkMessage.FindAttribute(attributes, NetlinkMessage.LinkKind), NetlinkMessage.KindName),
+            NetlinkMessage.ReadText(attributes, NetlinkMessage.LinkAlias));
     }
-
-    private static string ReadStringAttribute(ReadOnlySpan<byte> attributes, ushort type) =>
-        Encoding.UTF8.GetString(NetlinkMessage.FindAttribute(attributes, type).TrimEnd((byte)0));
 }

@@ -13,20 +13,30 @@ internal static class NetlinkDump
     /// <exception cref="LinuxException">The kernel rejected the request.</exception>
     public static void Read(NetlinkSocket socket, byte[] buffer, int end, ushort replyType, string name, Action<ReadOnlySpan<byte>> read)
     {
-        NetlinkMessage.End(buffer, end);
-        var errno = socket.Send(buffer.AsSpan(0, end));
-        if (errno != 0)
+        if (TryRead(socket, buffer.AsSpan(0, end), buffer, replyType, read) is var errno and not 0)
             throw new LinuxException(name, errno);
+    }
+
+    /// <summary>Like <see cref="Read"/>, for any request.</summary>
+    /// <returns>0, or errno.</returns>
+    public static int TryRead(NetlinkSocket socket, Span<byte> request, byte[] buffer, ushort replyType, Action<ReadOnlySpan<byte>> read)
+    {
+        NetlinkMessage.End(request, request.Length);
+        var errno = socket.Send(request);
+        if (errno != 0)
+            return errno;
         for (var length = socket.Receive(buffer); length > 0; length = socket.Receive(buffer))
         {
             ReadOnlySpan<byte> datagram = buffer.AsSpan(0, length);
             while (NetlinkMessage.TryReadNext(ref datagram, out var type, out var body))
             {
                 if (type == NetlinkMessage.Error && NetlinkMessage.ReadErrno(body) is var error and not 0)
-                    throw new LinuxException(name, error);
+                    return error;
                 if (type == replyType)
                     read(body);
             }
         }
+
+        return 0;
     }
 }

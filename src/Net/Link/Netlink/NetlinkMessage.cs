@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text;
 using HaActors.Net.Wire;
 
 namespace HaActors.Net.Link.Netlink;
@@ -9,7 +10,6 @@ namespace HaActors.Net.Link.Netlink;
 internal static class NetlinkMessage
 {
     public const ushort Error = 2;          // NLMSG_ERROR
-    public const ushort Done = 3;           // NLMSG_DONE
     public const ushort NewLink = 16;       // RTM_NEWLINK
     public const ushort DelLink = 17;       // RTM_DELLINK
     public const ushort GetLink = 18;       // RTM_GETLINK
@@ -131,6 +131,14 @@ internal static class NetlinkMessage
 
         return default;
     }
+
+    /// <summary>Value of a 32-bit attribute; 0 if there is none.</summary>
+    public static int ReadNumber(ReadOnlySpan<byte> attributes, ushort type) =>
+        FindAttribute(attributes, type) is { Length: sizeof(int) } value ? MemoryMarshal.Read<int>(value) : 0;
+
+    /// <summary>Value of a string attribute; empty if there is none.</summary>
+    public static string ReadText(ReadOnlySpan<byte> attributes, ushort type) =>
+        Encoding.UTF8.GetString(FindAttribute(attributes, type).TrimEnd((byte)0));
 
     /// <summary>errno of an NLMSG_ERROR body; 0 is an acknowledgement.</summary>
     public static int ReadErrno(ReadOnlySpan<byte> body) => body.Length < 4 ? 0 : -MemoryMarshal.Read<int>(body);

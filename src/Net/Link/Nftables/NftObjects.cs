@@ -31,7 +31,7 @@ internal sealed class NftObjects(NetlinkSocket socket)
     public bool HasTable(string family, string table)
     {
         var isFound = false;
-        Dump(NewTable, BeginRequest(NewTable, family, table), attributes => isFound |= ReadText(attributes, Table) == table);
+        Dump(NewTable, BeginRequest(NewTable, family, table), attributes => isFound |= NetlinkMessage.ReadText(attributes, Table) == table);
         return isFound;
     }
 
@@ -44,7 +44,7 @@ internal sealed class NftObjects(NetlinkSocket socket)
             if (NetlinkMessage.FindAttribute(NetlinkMessage.FindAttribute(attributes, ObjectData), Packets)
                 is { Length: sizeof(long) } packets)
             {
-                counters[ReadText(attributes, Name)] = BinaryPrimitives.ReadInt64BigEndian(packets);
+                counters[NetlinkMessage.ReadText(attributes, Name)] = BinaryPrimitives.ReadInt64BigEndian(packets);
             }
         });
         return counters;
@@ -54,7 +54,7 @@ internal sealed class NftObjects(NetlinkSocket socket)
     public List<string> ListSets(string family, string table)
     {
         var names = new List<string>();
-        Dump(NewSet, BeginRequest(NewSet, family, table), attributes => names.Add(ReadText(attributes, Name)));
+        Dump(NewSet, BeginRequest(NewSet, family, table), attributes => names.Add(NetlinkMessage.ReadText(attributes, Name)));
         return names;
     }
 
@@ -92,7 +92,4 @@ internal sealed class NftObjects(NetlinkSocket socket)
 
     private void Dump(ushort replyType, int end, Action<ReadOnlySpan<byte>> read) =>
         NetlinkDump.Read(socket, _buffer, end, replyType, "nftables query", body => read(body[HeaderSize..]));
-
-    private static string ReadText(ReadOnlySpan<byte> attributes, ushort type) =>
-        Encoding.UTF8.GetString(NetlinkMessage.FindAttribute(attributes, type).TrimEnd((byte)0));
 }
