@@ -23,8 +23,9 @@ internal static class TextParsers
             """,
             "ha { node { name = h1, weight = 100 }, vips { web { id = 51, addresses = [\"10.0.0.1/24\", \"::1/64\"] } } }\n",
             "a = ${b} 1\nb = [1, 2] ${?c}\na.\"x y\" : { d += 3 } // e\n\"f\" = \"\\u0041\\n\" # g"),
-        CreateTarget("keepalived", bytes => FuzzImport(KeepalivedImport.Read, bytes, NeutralizeFileNames), """
-            { } ! # " vrrp_instance virtual_ipaddress virtual_server real_server priority track_script @main @^main $A= $A ~SEQ( dev eth0 weight -20 TCP_CHECK misc_path
+        CreateTarget("keepalived", bytes => FuzzImport(ImportKeepalived, bytes, NeutralizeFileNames), """
+            { } ! # " vrrp_instance virtual_ipaddress virtual_server real_server priority track_script @main @^main $A= $A ~SEQ(
+            dev eth0 weight -20 TCP_CHECK misc_path
             """,
             "global_defs {\n router_id a\n}\nvrrp_script s {\n script \"/x y\"\n interval 2\n weight -20\n}\nvrrp_instance V {\n"
             + " state MASTER\n interface eth0\n virtual_router_id 51\n priority 100\n advert_int 1\n"
@@ -33,7 +34,8 @@ internal static class TextParsers
             "virtual_server 10.0.0.1 80 {\n delay_loop 6\n lb_algo rr\n protocol TCP\n real_server 10.0.0.2 80 {\n  weight 1\n"
             + "  HTTP_GET {\n   url {\n    path /\n    status_code 200\n   }\n  }\n }\n}\n"),
         CreateTarget("haproxy", bytes => FuzzImport(ReadHaproxy, bytes, text => text), """
-            frontend backend listen defaults global bind server acl use_backend if unless { } !{ hdr(host) -i path_beg http-request set-header %[src] option httpchk check inter 2s \ " ' # $ ssl crt
+            frontend backend listen defaults global bind server acl use_backend if unless { } !{ hdr(host) -i path_beg
+            http-request set-header %[src] option httpchk check inter 2s \ " ' # $ ssl crt
             """,
             "global\n maxconn 100\ndefaults\n mode http\n timeout client 5s\nfrontend f\n bind *:80\n acl a path_beg /a\n"
             + " http-request set-header X %[src] if a !{ hdr(host) -i b }\n use_backend b if a\n default_backend b\n"
@@ -94,6 +96,9 @@ internal static class TextParsers
 
     private static void ReadHaproxy(string file, string text, HoconBlock ha, ImportWarnings warnings) =>
         HaproxyImport.Read([(file, text)], ha, warnings);
+
+    private static void ImportKeepalived(string file, string text, HoconBlock ha, ImportWarnings warnings) =>
+        KeepalivedImport.Read(file, text, ha, warnings, interfaces: null, home: null);
 
     private static long FuzzImport(Action<string, string, HoconBlock, ImportWarnings> read, Span<byte> bytes, Func<string, string> change)
     {

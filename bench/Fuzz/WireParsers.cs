@@ -164,7 +164,7 @@ internal static class WireParsers
     private static long FuzzClientHello(Span<byte> bytes)
     {
         Span<byte> joined = stackalloc byte[ClientHello.SpansRecords(bytes) ? ClientHello.MaxJoinedLength : 0];
-        var state = ClientHello.Read(joined.IsEmpty ? bytes : ClientHello.JoinRecords(bytes, joined), out var name);
+        var state = ClientHello.Read(joined.IsEmpty ? bytes : ClientHello.JoinRecords(bytes, joined), out var name, out _);
         if (name.Length > ClientHello.MaxNameLength)
             throw new InvalidOperationException($"a name of {name.Length} bytes");
         return ((int)state * 1000) + name.Length;

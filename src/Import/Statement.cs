@@ -57,9 +57,9 @@ internal sealed record Statement(string File, int Line, ImmutableArray<string> W
     }
 
     /// <summary>Consumes an option without a value; false if the line does not have it.</summary>
-    public bool ConsumeFlag(string name, int from = 1)
+    public bool ConsumeFlag(string name)
     {
-        var at = from < Words.Length ? Words.IndexOf(name, from) : -1;
+        var at = Words.Length > 1 ? Words.IndexOf(name, 1) : -1;
         if (at >= 0)
             Consume(at, 1);
         return at >= 0;

@@ -30,13 +30,10 @@ public static class PbmClient
     private const string CompleteOption = "--complete";
 
     /// <param name="input">Lines for the prompt.</param>
-    /// <returns>A value of PbmStatus.</returns>
-    public static Task<int> RunAsync(IReadOnlyList<string> args, TextReader input, TextWriter output, TextWriter error) =>
-        RunAsync(args, input, output, error, null);
-
     /// <param name="screen">The terminal, or null if the output is redirected.</param>
+    /// <returns>A value of PbmStatus.</returns>
     internal static async Task<int> RunAsync(
-        IReadOnlyList<string> args, TextReader input, TextWriter output, TextWriter error, Screen? screen)
+        IReadOnlyList<string> args, TextReader input, TextWriter output, TextWriter error, Screen? screen = null)
     {
         if (args is ["--help" or "-h", ..] or ["top", "--help" or "-h"])
         {

@@ -159,7 +159,7 @@ public sealed partial class KeywordCoverageTests
         if (program == "haproxy")
             TransparentBinds.Report(HaproxyImport.Read([(program, text)], ha, warnings).Sections, ha, warnings);
         else
-            KeepalivedImport.Read(program, text, ha, warnings);
+            KeepalivedImport.Read(program, text, ha, warnings, interfaces: null, home: null);
         using var output = new StringWriter();
         warnings.Write(output);
         return $"{ha}{output}";

@@ -34,7 +34,7 @@ internal static class ServiceEntries
             var entries = result.Find(kind) ?? new ConfigObject($"ha.{kind}", generated.Source, []);
             if (entries is not ConfigObject all || Merge(generated, all.Find(name)) is not ConfigObject entry)
                 return;
-            if (entry.Find(list) is { } used && TextsOf(generated.Find(list)).Except(TextsOf(used)).Any())
+            if (entry.Find(list) is { } used && SiteEntries.TextsOf(generated.Find(list)).Except(SiteEntries.TextsOf(used)).Any())
                 reading.Warnings.Add($"{used.Path} replaces the addresses of {generated.Path}; write them in one place ({used.Source})");
             result.Set(kind, From(all).Set(name, entry with { Path = $"{all.Path}.{name}" }));
         }
@@ -75,8 +75,6 @@ internal static class ServiceEntries
         var entries = section.GetEntries(ConfigSchema.Services);
         return [.. entries.Select(entry => new ServiceReader(ha, defaults, entry.Value).Read(entry.Key, access)).OfType<Service>()];
     }
-
-    private static IEnumerable<string> TextsOf(ConfigValue? list) => SiteEntries.ItemsOf(list).OfType<ConfigScalar>().Select(x => x.Text);
 
     private static IEnumerable<string> WriteRules(Service service)
     {

@@ -29,8 +29,6 @@ internal sealed class UnwatchedPorts(NodeConfiguration settings, ConfigObject wr
         select $"{path}: keep-port does not watch port {string.Join(", ", ports)}. If a server refuses such a port, its clients fail "
             + $"with only a warning. Unless all ports must reach one server, as with FTP or TURN, {Advise(frontend, backend, ports)}";
 
-    private static IEnumerable<string> TextsOf(ConfigValue? list) => SiteEntries.ItemsOf(list).OfType<ConfigScalar>().Select(x => x.Text);
-
     /// <summary>Returns 0 for a range.</summary>
     private static int PortOf(string bind) => Endpoints.TryParseNumber(bind.Split(':')[^1], 1, 65535, out var port) ? port : 0;
 
@@ -46,7 +44,7 @@ internal sealed class UnwatchedPorts(NodeConfiguration settings, ConfigObject wr
     private static string FormatService(FrontendSettings frontend, ConfigObject service, int port)
     {
         List<string> keys = frontend.Kernel is null ? [] : ["protocol = tcp-udp"];
-        keys.Add($"listen = {FormatList(TextsOf(service.Find("listen")).Where(bind => PortOf(bind) == port))}");
+        keys.Add($"listen = {FormatList(SiteEntries.TextsOf(service.Find("listen")).Where(bind => PortOf(bind) == port))}");
         keys.AddRange(
             from key in ServerKeys
             where service.Find(key) is not null
@@ -61,7 +59,7 @@ internal sealed class UnwatchedPorts(NodeConfiguration settings, ConfigObject wr
 
     private List<int> ListUnwatched(FrontendSettings frontend, BackendSettings backend)
     {
-        var binds = TextsOf(expanded.Find(["ha", "frontends", frontend.Name, "bind"]));
+        var binds = SiteEntries.TextsOf(expanded.Find(["ha", "frontends", frontend.Name, "bind"]));
         var single = binds.Where(bind => Endpoints.ParseBinds(bind).Length == 1).Select(PortOf).Where(port => port > 0).ToList();
         var watched = backend.Servers.Select(server => server.Port).Append(backend.Check?.Port ?? 0);
         if (backend.Discovery is not null)
@@ -79,7 +77,7 @@ internal sealed class UnwatchedPorts(NodeConfiguration settings, ConfigObject wr
             ?? service.Find(["backend", "check"]) ?? service.Find(["backend", "servers"]) ?? service.Find(["backend", "discovery"]);
         if (custom is not null || backend.Check?.Probe.Role is not null)
             return $"move each to a copy of this service with all its settings, as with listen = {ports[0]}, and adapt the check.";
-        var kept = TextsOf(service.Find("listen")).Where(bind => !ports.Contains(PortOf(bind)));
+        var kept = SiteEntries.TextsOf(service.Find("listen")).Where(bind => !ports.Contains(PortOf(bind)));
         return $"set listen = {FormatList(kept)} and add:" + string.Concat(ports.Select(x => $"\n  {FormatService(frontend, service, x)}"));
     }
 }

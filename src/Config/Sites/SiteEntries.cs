@@ -47,6 +47,8 @@ internal sealed class SiteEntries(ConfigObject ha, List<Site> sites, ConfigReadC
         return merged.Build();
     }
 
+    public static IEnumerable<string> TextsOf(ConfigValue? value) => ItemsOf(value).OfType<ConfigScalar>().Select(item => item.Text);
+
     public static ConfigValue[] ItemsOf(ConfigValue? value) => value switch
     {
         null => [],

@@ -10,9 +10,6 @@ namespace HaActors.Import.Keepalived;
 internal static class KeepalivedImport
 {
     /// <param name="ha">The <c>ha</c> block to fill.</param>
-    public static void Read(string file, string text, HoconBlock ha, ImportWarnings warnings) =>
-        Read(file, text, ha, warnings, interfaces: null, home: null);
-
     /// <param name="interfaces">The interfaces of this machine; null if they are unknown.</param>
     /// <param name="home">See <see cref="KeepalivedClusterConfig.OtherHome"/>.</param>
     public static void Read(string file, string text, HoconBlock ha, ImportWarnings warnings, Interfaces? interfaces, string? home)
@@ -39,7 +36,7 @@ internal static class KeepalivedImport
             {
                 case "vrrp_instance":
                     var group = Array.Find(groups, group => group.Members.Contains(block.Head[1]));
-                    var instance = block with { Inner = [.. block.Inner, .. group?.BlocksInheritedBy(block) ?? []] };
+                    var instance = block with { Inner = [.. block.Inner, .. group?.InheritedBlocks ?? []] };
                     new VrrpInstanceImport(instance, group, global, site, tracks, local, warnings).Write(ha, names, routing);
                     block.IsSkipped = instance.IsSkipped;
                     break;

@@ -36,7 +36,7 @@ internal static class PlainVipImport
         vip == other || (vip.Has("together") && vip.GetValue("together") == other.GetValue("together"));
 
     private static IEnumerable<string> TracksOf(KeepalivedBlock instance, SyncGroupImport[] groups) => groups
-        .Where(group => group.Members.Contains(instance.Head[1])).SelectMany(group => group.BlocksInheritedBy(instance))
+        .Where(group => group.Members.Contains(instance.Head[1])).SelectMany(group => group.InheritedBlocks)
         .Concat(instance.Inner)
         .Where(block => block.Keyword is "track_script" or "track_process")
         .SelectMany(block => block.Inner, (_, line) => line.Keyword);

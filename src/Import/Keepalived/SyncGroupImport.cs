@@ -44,12 +44,7 @@ internal sealed class SyncGroupImport
             vip.Set("together", ImportNames.Sanitize(_group.Head[1]), _group.Head);
     }
 
-    /// <summary>
-    /// Returns the group's lines that also apply to an instance.
-    /// </summary>
-    public IEnumerable<KeepalivedBlock> BlocksInheritedBy(KeepalivedBlock instance) => _group.Inner.Where(inner => inner.Keyword switch
-    {
-        "track_script" or "track_interface" or "track_file" or "track_process" or "track_bfd" => true,
-        _ => false,
-    });
+    /// <summary>The group's lines that also apply to its instances.</summary>
+    public IEnumerable<KeepalivedBlock> InheritedBlocks =>
+        _group.Inner.Where(inner => inner.Keyword is "track_script" or "track_interface" or "track_file" or "track_process" or "track_bfd");
 }

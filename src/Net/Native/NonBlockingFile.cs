@@ -7,7 +7,6 @@ namespace HaActors.Net.Native;
 internal static partial class NonBlockingFile
 {
     private const int Flags = 0x100 | 0x800 | 0x80000;     // O_RDONLY | O_NOCTTY | O_NONBLOCK | O_CLOEXEC
-    private const int NoEntry = 2, AccessDenied = 13;       // ENOENT, EACCES
 
     public static FileStream OpenRead(string path)
     {
@@ -16,8 +15,8 @@ internal static partial class NonBlockingFile
             return new FileStream(new SafeFileHandle(descriptor, ownsHandle: true), FileAccess.Read, bufferSize: 0);
         throw Marshal.GetLastPInvokeError() switch
         {
-            NoEntry => new FileNotFoundException(),
-            AccessDenied => new UnauthorizedAccessException(),
+            Errno.NoEntry => new FileNotFoundException(),
+            Errno.AccessDenied => new UnauthorizedAccessException(),
             var other => new IOException(Marshal.GetPInvokeErrorMessage(other)),
         };
     }

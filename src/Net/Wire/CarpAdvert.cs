@@ -17,9 +17,6 @@ public readonly ref struct CarpAdvert
     /// <summary>The length in bytes of a whole frame over IPv4.</summary>
     public const int FrameSize = EthernetHeader.Size + Ipv4Header.Size + Size;
 
-    /// <summary>The length in bytes of a whole frame over IPv6.</summary>
-    public const int FrameSizeV6 = EthernetHeader.Size + Ipv6Header.Size + Size;
-
     /// <summary>
     /// The advbase and advskew of an advert that gives up mastership ("bow out"). FreeBSD and OpenBSD send it when an interface goes down.
     /// </summary>

@@ -27,8 +27,6 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd) : 
     private bool _paused;
     private bool _atLimit;
 
-    public int Fd => fd;
-
     public LoopFrontend Frontend => frontend;
 
     // A client needs a second socket for its server.

@@ -65,13 +65,10 @@ internal static class ClientHello
         return buffer[..(RecordHeaderLength + joined)];
     }
 
-    /// <summary>Reads the server name.</summary>
-    /// <param name="name">Empty if the client sends none.</param>
-    /// <returns><see cref="PrefaceState.Invalid"/> if the input is not a ClientHello in a single record.</returns>
-    public static PrefaceState Read(ReadOnlySpan<byte> bytes, out ReadOnlySpan<byte> name) => Read(bytes, out name, out _);
-
     /// <summary>Reads the server name and the offered protocols (RFC 7301 section 3.1).</summary>
+    /// <param name="name">Empty if the client sends none.</param>
     /// <param name="protocols">The input for <see cref="TryReadProtocol"/>; empty if the client offers none.</param>
+    /// <returns><see cref="PrefaceState.Invalid"/> if the input is not a ClientHello in a single record.</returns>
     public static PrefaceState Read(ReadOnlySpan<byte> bytes, out ReadOnlySpan<byte> name, out ReadOnlySpan<byte> protocols)
     {
         name = protocols = default;

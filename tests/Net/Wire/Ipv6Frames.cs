@@ -40,7 +40,7 @@ internal static class Ipv6Frames
     /// <summary>vhid 42, advbase 1, advskew 0, password "love".</summary>
     public static byte[] Carp(CarpKey key)
     {
-        var frame = new byte[CarpAdvert.FrameSizeV6];
+        var frame = new byte[MessageOffset + CarpAdvert.Size];
         Assert.Equal(frame.Length, CarpAdvert.Write(frame, AdvertPath.ToGroup(Mac, Source), 42, 1, 0, CarpFrames.Counter, key));
         return frame;
     }

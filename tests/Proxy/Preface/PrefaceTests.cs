@@ -126,7 +126,7 @@ public sealed class PrefaceTests
         using var server = Accept(listeners[backend]);
 
         var hello = server.ReceiveExactly(200);
-        Assert.Equal(PrefaceState.Incomplete, ClientHello.Read(hello, out _));
+        Assert.Equal(PrefaceState.Incomplete, ClientHello.Read(hello, out _, out _));
         Assert.Equal(22, hello[0]);
         server.Abort();
         await Assert.ThrowsAnyAsync<Exception>(() => handshake);
@@ -220,10 +220,10 @@ public sealed class PrefaceTests
         using var server = Accept(listeners["shop"]);
 
         Assert.Equal(hello, server.ReceiveExactly(hello.Length));
-        Assert.Equal(PrefaceState.Complete, ClientHello.Read(hello, out var name));
+        Assert.Equal(PrefaceState.Complete, ClientHello.Read(hello, out var name, out _));
         Assert.Equal("shop.example.org", Encoding.ASCII.GetString(name));
         for (var length = 0; length < hello.Length; length++)
-            Assert.Equal(PrefaceState.Incomplete, ClientHello.Read(hello.AsSpan(0, length), out _));
+            Assert.Equal(PrefaceState.Incomplete, ClientHello.Read(hello.AsSpan(0, length), out _, out _));
     }
 
     [Theory]
@@ -243,7 +243,8 @@ public sealed class PrefaceTests
         Assert.Equal(records, server.ReceiveExactly(records.Length));
         var buffer = new byte[ClientHello.MaxJoinedLength];
         for (var length = 6; length < records.Length; length++)
-            Assert.Equal(PrefaceState.Incomplete, ClientHello.Read(ClientHello.JoinRecords(records.AsSpan(0, length), buffer), out _));
+            Assert.Equal(
+                PrefaceState.Incomplete, ClientHello.Read(ClientHello.JoinRecords(records.AsSpan(0, length), buffer), out _, out _));
     }
 
     [Fact]

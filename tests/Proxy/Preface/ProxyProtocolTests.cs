@@ -108,7 +108,7 @@ public sealed class ProxyProtocolTests
             if (i % 2 == 0)
                 begin.AsSpan(0, Math.Min(begin.Length, bytes.Length)).CopyTo(bytes);
             _ = ProxyProtocol.Read(bytes, out _, out _, out _);
-            _ = ClientHello.Read(bytes, out _);
+            _ = ClientHello.Read(bytes, out _, out _);
         }
     }
 

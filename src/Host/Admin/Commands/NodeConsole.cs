@@ -125,8 +125,6 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 
     public Task<CommandResult> ReleaseVipAsync(string vip) => ApplyChangeAsync(vip, new AdminMessages.ReleaseVip(vip));
 
-    public Task<CommandResult> ReloadAsync() => ReloadAsync(each => each.ReloadAsync());
-
     public Task<CommandResult> ReloadAsync(Func<Reloader, Task<CommandResult>> reload) =>
         Worker?.ReloadAsync(() => ReloadAndRecordAsync(reload)) ?? ReloadAndRecordAsync(reload);
 

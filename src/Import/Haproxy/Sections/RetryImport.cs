@@ -21,7 +21,7 @@ internal static class RetryImport
 
         if (section.FindEffective(line => line.Keyword == "retry-on") is { } conditions)
             WriteConditions(backend, conditions, section.IsHttp, warnings);
-        WriteRedispatch(backend, section, servers, warnings);
+        WriteRedispatch(backend, section, servers);
     }
 
     private static void WriteConditions(HoconBlock backend, Statement line, bool isHttp, ImportWarnings warnings)
@@ -52,8 +52,7 @@ internal static class RetryImport
     /// With <c>option redispatch</c>, HAProxy picks another server on the last retry, or on every Nth retry. It does so on every retry if
     /// there are several active servers and neither persistence nor a hash binds the client to one (stream_choose_redispatch in stream.h).
     /// </summary>
-    private static void WriteRedispatch(
-        HoconBlock backend, HaproxySection section, ImmutableArray<ServerImport> servers, ImportWarnings warnings)
+    private static void WriteRedispatch(HoconBlock backend, HaproxySection section, ImmutableArray<ServerImport> servers)
     {
         var line = section.FindEffectiveOption("redispatch");
         line?.Consume(line[2] is "0" or "1" or "-1" ? 3 : 2);

@@ -333,7 +333,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
         {
             _notifier.Log(RedundancyLog.NoRealtimePriority);
         }
-        if (_options.LockMemory && MemoryLock.TryLock() is var errno and not 0)
+        if (MemoryLock.TryLock() is var errno and not 0)
         {
             _notifier.Log(RedundancyLog.MemoryNotLocked, new LinuxException("mlock2", errno).Message);
         }

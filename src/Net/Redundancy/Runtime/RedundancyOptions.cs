@@ -35,9 +35,6 @@ public sealed record RedundancyOptions
     /// </summary>
     public int RealtimePriority { get; init; } = 50;
 
-    /// <summary>Whether to lock the process's memory. A missing permission is logged and is not an error.</summary>
-    public bool LockMemory { get; init; } = true;
-
     /// <summary>Whether a child process removes the addresses if this process crashes.</summary>
     public bool CrashGuard { get; init; } = true;
 
