@@ -52,6 +52,26 @@ public sealed class IdleLinkTests
         Assert.Matches(" app/s1 .* 200 40 - - ---- ", plane.NextLogLine());
     }
 
+    // As uWSGI does after a slow clean-up, or Node.js when its idle timer fires after a long task.
+    [Fact]
+    public void Request_that_the_server_has_left_unread_is_retried_however_late_the_close()
+    {
+        using var plane = new HttpProxyFixture();
+        var clock = new LoopClock(plane);
+        (var client, var server) = plane.CompleteRequest();
+        client.SendText(Get);
+        ProxyFixture.WaitUntil(() => server.Available == Get.Length, "the request");
+        // TCP_QUICKACK, so that only the reset shows that the request is unread.
+        server.SetRawSocketOption(optionLevel: 6, optionName: 12, BitConverter.GetBytes(1));
+        clock.Advance(2000);
+        server.Close(timeout: 0);
+
+        var fresh = plane.Accept();
+        fresh.Expect(Get);
+        fresh.SendText(Ok);
+        client.Expect(Ok);
+    }
+
     // Without a response, the client treats the connection as stale and retries if that is safe (HAProxy does the same; RFC 9112 section
     // 9.3.1).
     [Fact]
