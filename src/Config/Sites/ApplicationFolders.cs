@@ -64,7 +64,7 @@ internal sealed class ApplicationFolders(IEnumerable<BackendSettings> backends, 
     {
         if (reading.IsOffline || _rules.ContainsKey(folder.Root))
             return _rules.GetValueOrDefault(folder.Root, []);
-        var found = new FolderSearch(folder, isServed: _ => true).Run(TimePerRoot);
+        var found = new FolderSearch(folder, isServed: _ => true) { SkipsFiles = true }.Run(TimePerRoot);
         var rules = (found?.AccessFiles ?? []).SelectMany(file => new Htaccess(file.Folder, file.Text).Rules).Take(MaxRules + 1).ToList();
         if (found is not { IsComplete: true } || rules.Count > MaxRules)
         {

@@ -27,6 +27,9 @@ public sealed class FolderSearch(StaticFolder folder, Func<string, bool> isServe
     private long _deadline;
     private int _count;      // of folders and links
 
+    /// <summary>True to leave out the links to files. Finding those costs a system call for each file.</summary>
+    public bool SkipsFiles { get; init; }
+
     private bool MayContinue => _count < MaxEntries && Environment.TickCount64 < _deadline;
 
     /// <summary>Returns null if the disk has not responded in time.</summary>
@@ -106,7 +109,10 @@ public sealed class FolderSearch(StaticFolder folder, Func<string, bool> isServe
             var entries = new FileSystemEnumerable<(string Name, bool IsFolder, bool IsLink)>(
                 path,
                 (ref entry) => (entry.FileName.ToString(), entry.IsDirectory, entry.Attributes.HasFlag(FileAttributes.ReparsePoint)),
-                new EnumerationOptions { AttributesToSkip = 0 });
+                new EnumerationOptions { AttributesToSkip = 0 })
+            {
+                ShouldIncludePredicate = (ref entry) => !SkipsFiles || entry.IsDirectory || !MayContinue,
+            };
             return [.. entries.TakeWhile(_ => MayContinue).Where(entry => entry.IsFolder || entry.IsLink).Take(MaxEntries)];
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
