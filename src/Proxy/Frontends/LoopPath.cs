@@ -7,7 +7,7 @@ using HaActors.Proxy.Rules;
 namespace HaActors.Proxy.Frontends;
 
 /// <summary>A <see cref="SitePath"/> on one loop.</summary>
-internal sealed class LoopPath
+internal sealed class LoopPath : IPathGuard
 {
     private readonly byte[] _loosePrefix;
     private readonly SharedPattern? _pattern;
@@ -20,6 +20,7 @@ internal sealed class LoopPath
         Prefix = Encoding.ASCII.GetBytes(Patterns.PercentEncode(settings.Prefix));
         _loosePrefix = LoosePath.Write(Prefix, new byte[Prefix.Length + 1]).ToArray();
         InheritsLogin = (settings.Guards & GuardKinds.Login) != 0 && !settings.Keys.Any(key => key.Name == "forward-auth");
+        MayNameFiles = PageNames.MayBeIn(settings.Prefix);
         if (settings.Pattern is not { } pattern)
             return;
         _pattern = SharedPattern.Get(pattern);
@@ -34,6 +35,8 @@ internal sealed class LoopPath
     public byte[] Prefix { get; }
 
     public bool IsPattern => _pattern is not null;
+
+    public bool MayNameFiles { get; }
 
     /// <summary>True if it has a guard or a limit, so that its other spellings must be checked too.</summary>
     public bool IsRestricted => Settings.Guards != GuardKinds.None || Settings.HasRateLimit;
@@ -86,6 +89,8 @@ internal sealed class LoopPath
     /// <param name="path">A <see cref="LoosePath"/>.</param>
     public bool MatchesLoosely(ReadOnlySpan<byte> path) =>
         _loosePattern is null ? IsAtOrBelow(path, _loosePrefix) : _loosePattern.IsMatch(path);
+
+    bool IPathGuard.Covers(ReadOnlySpan<byte> path) => Matches(path) || MatchesLoosely(path);
 
     private static bool IsAtOrBelow(ReadOnlySpan<byte> path, ReadOnlySpan<byte> prefix) =>
         path.StartsWith(prefix) && (path.Length == prefix.Length || path[prefix.Length] == '/');

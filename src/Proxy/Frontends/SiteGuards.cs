@@ -111,6 +111,19 @@ internal sealed class SiteGuards(LoopPath[] paths, PathReadings readings, byte[]
             else
                 FindOtherName(readings[i], readings.KindOf(i), matches);
         }
+
+        if (matches.Selected is { Backend.Http.FallsBackToServers: true } selected)
+            FindPages(selected, matches);
+    }
+
+    /// <summary>Finds the entries that name the requested page differently on the same servers.</summary>
+    private void FindPages(LoopPath selected, PathMatches matches)
+    {
+        foreach (var other in _restricted)
+        {
+            if (readings.HasPageOf(other) && !matches.Entries.Contains(other) && other.SharesContentWith(selected))
+                _found.Add((other, other.Settings.Guards, other.Settings.HasRateLimit));
+        }
     }
 
     /// <summary>Leaves out the entries that match the request itself, because an exemption from those holds.</summary>

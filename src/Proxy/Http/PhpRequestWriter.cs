@@ -84,7 +84,7 @@ internal sealed class PhpRequestWriter(EventLoop loop)
         var rewritten = request.View(request.ChangesIfAny);
         Add(ref writer, "REQUEST_METHOD"u8, head.MethodText(request.Bytes));
         Add(ref writer, "SERVER_PROTOCOL"u8, head.RequestLine(request.Bytes)[^"HTTP/1.1".Length..]);
-        // Routers need the URL from before any rewrite. Its dot segments are resolved, as they were for the guards.
+        // Routers need the URL from before any rewrite. Its dot segments are resolved if they were for guards.
         Add(ref writer, "REQUEST_URI"u8, received.Path, received.Query);
         Add(ref writer, "QUERY_STRING"u8, rewritten.Query.IsEmpty ? default : rewritten.Query[1..]);
         Add(ref writer, "PATH_INFO"u8, Unescape(FindPathInfo(request, script, rewritten.NormalizedPath)));

@@ -30,6 +30,7 @@ internal sealed class PathReadings
     private const int MaxCopies = 17;
 
     private readonly List<Reading> _readings = [];
+    private readonly PageNames _pages = new();
     private byte[] _text = [];
     private int _sentLength, _length;
 
@@ -48,6 +49,10 @@ internal sealed class PathReadings
     /// <summary>True if the reading comes from a <see cref="LoosePath"/>, and so has lost its capitals.</summary>
     public bool IsLoose(int index) => _readings[index].IsLoose;
 
+    /// <summary>True if a guard singles out one of the <see cref="PageNames"/> of any spelling.</summary>
+    public bool HasPageOf<TGuard>(scoped in TGuard guard)
+        where TGuard : IPathGuard, allows ref struct => _pages.IsAnyNamedBy(guard, _text);
+
     /// <summary>Returns the length of the ending that a compressed copy has in addition to its original, or 0.</summary>
     public static int MeasureCoding(ReadOnlySpan<byte> path)
     {
@@ -64,6 +69,7 @@ internal sealed class PathReadings
         if (_text.Length < MaxCopies * (sent.Length + 2))
             _text = new byte[BitOperations.RoundUpToPowerOf2((uint)(MaxCopies * (sent.Length + 2)))];
         _readings.Clear();
+        _pages.Clear();
         UriNormalizer.WithEscapeCase(sent, _text, isUpper: true);
         _sentLength = _length = sent.Length;
         if (sent is not [(byte)'/', ..])
@@ -130,6 +136,7 @@ internal sealed class PathReadings
         var path = _text.AsSpan(whole.Start, whole.Length);
         if (!isOwn)
             _readings.Add(whole);
+        _pages.Add(whole.Start..(whole.Start + whole.Length));
         var alias = whole with { Kind = ReadingKind.Alias };
         AddWithoutSlash(alias);
         if (!path.Contains((byte)'.'))

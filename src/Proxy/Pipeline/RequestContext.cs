@@ -111,6 +111,8 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
 
     public bool IsForSite => Site is not null;
 
+    public bool IsForServers => (BackendRules ?? (Rules.Backend as LoopBackend)?.Http) is { FallsBackToServers: true };
+
     public string? BackendName => Backend?.Name;
 
     public string? ServerName { get; set; }
@@ -249,7 +251,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         return true;
     }
 
-    public ReadOnlySpan<byte> GetOriginalPath(bool isFinal) => Original!.View(isFinal ? Original.ChangesIfAny : null).NormalizedPath;
+    public MessageView ViewOriginal(bool isFinal) => Original!.View(isFinal ? Original.ChangesIfAny : null);
 
     /// <inheritdoc cref="RequestCounts.OnRefused"/>
     public int OnRefusedByLimit() => _counts?.OnRefused(loop.Now) ?? 0;

@@ -10,6 +10,8 @@ namespace HaActors.Proxy.Rules;
 /// <summary>A rule compiled for one loop.</summary>
 internal sealed class CompiledRule
 {
+    private readonly IndirectGuard? _indirectGuard;
+
     public CompiledRule(HttpRule rule, RuleEnvironment environment)
     {
         (Source, Action) = (rule, rule.Action);
@@ -21,6 +23,8 @@ internal sealed class CompiledRule
             When = decidesAccess
                 ? GuardCondition.Compile(when, environment, isException: rule.Action is HttpAction.Allow)
                 : CompiledCondition.Compile(when, environment);
+            if (rule.Action is HttpAction.SetVariable or HttpAction.UseBackend && GuardCondition.ReadsPath(when))
+                _indirectGuard = new IndirectGuard(when, When, environment);
         }
 
         ReadsPath = decidesAccess && GuardCondition.ReadsPath(rule.When);
@@ -108,6 +112,15 @@ internal sealed class CompiledRule
 
     /// <summary>See <see cref="HttpRule.Quotas"/>.</summary>
     public HttpCondition.TrackedRate[] Quotas { get; }
+
+    /// <param name="isDisputed">See <see cref="IndirectGuard"/>.</param>
+    public bool Matches(in MessageView message, out bool isDisputed)
+    {
+        if (_indirectGuard is not null)
+            return _indirectGuard.Matches(message, out isDisputed);
+        isDisputed = false;
+        return When is null || When.Evaluate(message);
+    }
 
     /// <summary>For tracking rules: counts the client in <see cref="Rates"/>.</summary>
     public void CountRate(scoped in MessageView message)

@@ -35,15 +35,19 @@ internal enum NameKind : byte
 /// <see cref="PathReadings"/>, and an exception only if it holds for all. Outside the sites, the readings are only the path as it was sent
 /// and its normalized form.
 /// </summary>
+/// <param name="test">The compiled condition.</param>
 /// <param name="isException">True for an <c>allow</c> rule.</param>
-internal sealed class GuardCondition(CompiledCondition test, PathReadings readings, bool isException) : CompiledCondition
+internal sealed class GuardCondition(HttpCondition condition, CompiledCondition test, PathReadings readings, bool isException)
+    : CompiledCondition
 {
+    private readonly bool _mayNameFiles = MayNameFiles(condition);
+
     public override IEnumerable<byte[]>? RequiredHosts => test.RequiredHosts;
 
     public static CompiledCondition Compile(HttpCondition condition, RuleEnvironment environment, bool isException)
     {
         var test = Compile(condition, environment);
-        return ReadsPath(condition) ? new GuardCondition(test, environment.Readings, isException) : test;
+        return ReadsPath(condition) ? new GuardCondition(condition, test, environment.Readings, isException) : test;
     }
 
     /// <summary>True if a condition tests the path, or something that an earlier rule may have derived from the path.</summary>
@@ -87,8 +91,30 @@ internal sealed class GuardCondition(CompiledCondition test, PathReadings readin
                 return !isException;
         }
 
-        return isException;
+        var guardsPage = message.State!.IsForServers && readings.HasPageOf(new PageGuard(test, view, isException, _mayNameFiles));
+        return guardsPage != isException;
     }
 
     private static bool IsPath(HttpSubject subject) => subject is HttpSubject.Path or HttpSubject.Url or HttpSubject.Variable;
+
+    private static bool MayNameFiles(HttpCondition condition) => condition switch
+    {
+        // A list may change at any time.
+        { Origin: not null } => ReadsPath(condition),
+        HttpCondition.All all => all.Parts.Any(MayNameFiles),
+        HttpCondition.Any any => any.Parts.Any(MayNameFiles),
+        HttpCondition.Not not => MayNameFiles(not.Part),
+        HttpCondition.Text text => IsPath(text.Subject) && (text.Converters.Length > 0 || text.Values.Any(PageNames.MayBeIn)),
+        _ => false,
+    };
+
+    private readonly ref struct PageGuard(CompiledCondition test, MessageView view, bool isException, bool mayNameFiles) : IPathGuard
+    {
+        private readonly MessageView _view = view;
+
+        public bool MayNameFiles => mayNameFiles;
+
+        public bool Covers(ReadOnlySpan<byte> path) =>
+            test.Evaluate(_view with { Reading = path, ReadingKind = ReadingKind.Alias }) != isException;
+    }
 }

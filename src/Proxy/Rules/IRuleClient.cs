@@ -65,12 +65,15 @@ internal interface IRequestState
 
     bool IsForSite { get; }
 
+    /// <summary>True if HTTP servers of a site may get the request. The node cannot see their files.</summary>
+    bool IsForServers { get; }
+
     NameKind NameKind { get; }
 
     TrackedRates Tracked { get; }
 
-    /// <summary>In a replay: returns the normalized path of the original, as it was received or after all rules.</summary>
-    ReadOnlySpan<byte> GetOriginalPath(bool isFinal);
+    /// <summary>In a replay: returns the original, as it was received or after all rules.</summary>
+    MessageView ViewOriginal(bool isFinal);
 
     /// <summary>Returns false if a limit or table has already counted the request, under any of its names.</summary>
     bool TryCountOnce(object counter);

@@ -31,6 +31,9 @@ internal sealed class MessageChanges(RuleEnvironment environment)
     /// </summary>
     public FieldLines NormalizedVariables { get; } = new(environment);
 
+    /// <summary>Null until a rule has been disputed.</summary>
+    public Disputes? Disputes { get; private set; }
+
     /// <summary>The normalized form of a path that a rule has replaced. It is computed when a rule first reads it.</summary>
     public NormalizedTarget Normalized { get; } = new();
 
@@ -67,6 +70,7 @@ internal sealed class MessageChanges(RuleEnvironment environment)
         Headers.Clear();
         Variables.Clear();
         NormalizedVariables.Clear();
+        Disputes?.Clear();
     }
 
     /// <summary>Appends a header.</summary>
@@ -138,8 +142,14 @@ internal sealed class MessageChanges(RuleEnvironment environment)
         Failed |= !Headers.TryAppend(lines) || !Identity.TryAppend(lines);
     }
 
-    public void SetVariable(CompiledRule rule, scoped in MessageView message)
+    /// <summary>See <see cref="Disputes.TryAdd"/>.</summary>
+    public void AddDispute(CompiledRule rule, scoped in MessageView message, bool matches, bool hasBackend) =>
+        Failed |= !(Disputes ??= new Disputes(environment)).TryAdd(rule, message, matches, hasBackend);
+
+    public void SetVariable(CompiledRule rule, scoped in MessageView message, bool isDisputed)
     {
+        if (!isDisputed)
+            Disputes?.Values.Remove(rule.LowerName, before: Disputes.Values.Length);
         if (message.Request is { NormalizesPath: true } or { NormalizesHost: true })
             SetVariable(NormalizedVariables, rule, message, UriForm.Normalized);
         SetVariable(Variables, rule, message, UriForm.Forwarded);

@@ -42,6 +42,8 @@ internal readonly ref struct MessageView(
     /// <summary>Replaces the path, unless it is empty.</summary>
     public ReadOnlySpan<byte> Reading { get; init; }
 
+    public Disputes? Disputes => changes?.Disputes;
+
     /// <summary>The name that a basic-auth rule has verified, or empty.</summary>
     public ReadOnlySpan<byte> User => State?.User;
 

@@ -35,6 +35,9 @@ internal sealed class RuleSet
 
     public RuleTraits Traits { get; }
 
+    /// <summary>The rules that take part in the decision about access.</summary>
+    public RuleSet Guards => field ??= Where(i => RouteRules.IsGuard(_rules[i].Source));
+
     /// <summary>Compares the text, because each path has its own compiled copy of the rules that it inherits.</summary>
     public bool Contains(CompiledRule rule)
     {
@@ -64,8 +67,12 @@ internal sealed class RuleSet
         for (var i = _index.FindNextRule(cursor.Next, message); i < _rules.Length; i = _index.FindNextRule(i + 1, message))
         {
             var rule = _rules[i];
-            var isSkipped = cursor.IsAllowed && rule.Backend is null && !rule.Source.IsMandatory;
-            if (isSkipped || (rule.When is not null && !rule.When.Evaluate(message)))
+            if (cursor.IsAllowed && rule.Backend is null && !rule.Source.IsMandatory)
+                continue;
+            var matches = rule.Matches(message, out var isDisputed);
+            if (isDisputed)
+                changes.AddDispute(rule, message, matches, hasBackend: cursor.Backend is not null);
+            if (!matches)
                 continue;
             if (message.Client.Trace is { } trace && message.State is not { IsReplay: true })
                 trace.AddRule(rule.Source, hasBackend: cursor.Backend is not null);
@@ -73,6 +80,8 @@ internal sealed class RuleSet
             {
                 case HttpAction.UseBackend:
                     cursor.Backend ??= rule.Backend;
+                    if (!isDisputed)
+                        changes.Disputes?.Settle(rule.Backend!);
                     break;
                 case HttpAction.Allow:
                     cursor.IsAllowed = true;
@@ -88,7 +97,7 @@ internal sealed class RuleSet
                         message.Client.TrackRequest(rule.ConnectionCounts!);
                     break;
                 case HttpAction.SetVariable:
-                    changes.SetVariable(rule, message);
+                    changes.SetVariable(rule, message, isDisputed);
                     break;
                 case HttpAction.SetHeader:
                     changes.Set(rule, message);

@@ -5,7 +5,7 @@ using HaActors.Proxy.Matching;
 
 namespace HaActors.Proxy.Rules;
 
-// Tests a path within a GuardCondition.
+// Tests a path or a variable within a GuardCondition.
 internal sealed partial class TextCondition
 {
     private readonly GuardValues? _guard;       // set for a path or URL
@@ -19,6 +19,22 @@ internal sealed partial class TextCondition
     private static bool NeedsSentPath(in MessageView message) =>
         message is { Role: TestRole.Exception, Request: { Normalized.Differs: true } request }
         && !request.Normalized.Path.SequenceEqual(request.Path(message.Bytes));
+
+    private bool MatchesVariable(in MessageView message)
+    {
+        var matches = (message.TryGetVariable(_name, out var value) && _asWritten.Matches(value))
+            || (!NeedsSentPath(message) && message.TryGetNormalizedVariable(_name, out var normalized) && _asWritten.Matches(normalized));
+        if (message.Role == TestRole.None)
+            return matches;
+        // One matching value suffices for a guard, and one that does not match ends an exception.
+        var isGuard = message.Role == TestRole.Guard;
+        var at = 0;
+        while (matches != isGuard && message.Disputes is { } disputes && disputes.Values.TryGetNext(_name, ref at, out var other))
+            matches = !other.IsEmpty && _asWritten.Matches(other);
+        if (matches || isGuard || message.NameKind != NameKind.Alias)
+            return matches;
+        return MatchesVariable(message.State!.ViewOriginal(isFinal: true) with { Role = TestRole.Exception });
+    }
 
     private bool MatchesInRole(in MessageView message) => message.Role switch
     {
@@ -54,7 +70,7 @@ internal sealed partial class TextCondition
     };
 
     private bool MatchesOriginal(in MessageView message, bool isFinal = false) =>
-        MatchesReading(message, message.State!.GetOriginalPath(isFinal));
+        MatchesReading(message, message.State!.ViewOriginal(isFinal).NormalizedPath);
 
     /// <summary>For a target that matches in one form. Like HAProxy, most routers compare the path as it was sent.</summary>
     private bool MatchesBothForms(in MessageView message)

@@ -70,8 +70,7 @@ internal sealed partial class TextCondition : CompiledCondition
     {
         HttpSubject.Path or HttpSubject.Url => message.Request is not null && MatchesInRole(message),
         HttpSubject.Method => message.Request is { } request && _asWritten.Matches(request.MethodText(message.Bytes)),
-        HttpSubject.Variable => (message.TryGetVariable(_name, out var value) && _asWritten.Matches(value))
-            || (!NeedsSentPath(message) && message.TryGetNormalizedVariable(_name, out var normalized) && _asWritten.Matches(normalized)),
+        HttpSubject.Variable => MatchesVariable(message),
         HttpSubject.ServerName => MatchesServerName(message.Preface.ServerName),
         HttpSubject.TerminatedServerName => MatchesServerName(message.TlsServerName),
         HttpSubject.Alpn => MatchesProtocol(message.Preface.Protocols),

@@ -32,12 +32,15 @@ internal sealed class SiteStage(EventLoop loop) : RequestStage("site")
         return StageResult.Continue;
     }
 
-    /// <summary>Without guards and rewrites, servers get a path with dot segments as it was sent, unless those change its target.</summary>
+    /// <summary>
+    /// Without guards and rewrites, servers get a path with dot segments as it was sent, unless those change its target. A script and its
+    /// PATH_INFO still come from the normalized path, as in nginx.
+    /// </summary>
     private static void KeepPathIfUnguarded(RequestContext request, LoopSite site, LoopPath selected)
     {
         var sent = request.Head.Path(request.Bytes);
         if (!UriNormalizer.MayNeedNormalizing(sent, query: default) || LimitStage.FindTraits(request) != RuleTraits.None
-            || selected.Backend.Http is not { FallsBackToServers: true } rules)
+            || selected.Backend is not { Settings.Http.Route.Target: RouteTarget.Servers, Http: { } rules })
         {
             return;
         }

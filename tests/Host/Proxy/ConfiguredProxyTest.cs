@@ -49,11 +49,12 @@ public abstract class ConfiguredProxyTest : IAsyncLifetime
     private protected static string Rules(params string[] rules) => $"rules = [{string.Join(", ", rules.Select(rule => $"\"{rule}\""))}]\n";
 
     /// <summary>Starts the proxy, or reloads it.</summary>
-    private protected void Configure(string frontend, string more = "")
+    /// <param name="fallback">The frontend's default backend.</param>
+    private protected void Configure(string frontend, string more = "", string fallback = "app")
     {
         var services = TestConfig.ReadValid(TestConfig.Node + $$"""
             ha.backends.app.servers.s1.address = "{{App.Endpoint}}"
-            ha.frontends.www { bind = "{{Endpoint}}", mode = http, backend = app, timeout-http-keep-alive = 5m, {{frontend}} }
+            ha.frontends.www { bind = "{{Endpoint}}", mode = http, backend = "{{fallback}}", timeout-http-keep-alive = 5m, {{frontend}} }
             {{more}}
             """).Services;
         foreach (var backend in services.Backends)

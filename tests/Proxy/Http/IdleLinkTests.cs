@@ -57,7 +57,7 @@ public sealed class IdleLinkTests
     public void Request_that_the_server_has_left_unread_is_retried_however_late_the_close()
     {
         using var plane = new HttpProxyFixture();
-        var clock = new LoopClock(plane);
+        var clock = new LoopClock(plane.Plane);
         (var client, var server) = plane.CompleteRequest();
         client.SendText(Get);
         ProxyFixture.WaitUntil(() => server.Available == Get.Length, "the request");

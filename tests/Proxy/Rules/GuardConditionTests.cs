@@ -18,11 +18,16 @@ public sealed class GuardConditionTests(RuleDriver driver) : IClassFixture<RuleD
     {
         var deny = new HttpAction.Deny(403);
         var isPublicVariable = new HttpCondition.Text(HttpSubject.Variable, "txn.p", HttpMatch.Begin, ["/public/"], false);
+        var hasFlag = new HttpCondition.Text(HttpSubject.Variable, "txn.f", HttpMatch.Exact, ["1"], false);
+        var setFlag = new HttpAction.SetVariable("txn.f", "1");
         HttpRule[][] forms =
         [
             [new(new HttpCondition.Not(IsPublic), deny)],
             [new(IsPublic, new HttpAction.Allow()), new(null, deny)],
             [new(null, new HttpAction.SetVariable("txn.p", "%[path]")), new(new HttpCondition.Not(isPublicVariable), deny)],
+            [new(IsPublic, setFlag), new(new HttpCondition.Not(hasFlag), deny)],
+            [new(new HttpCondition.Not(IsPublic), setFlag), new(hasFlag, deny)],
+            [new(null, setFlag), new(IsPublic, new HttpAction.SetVariable("txn.f", "0")), new(hasFlag, deny)],
         ];
 
         Assert.All(forms, rules => Assert.Equal(isAdmitted, driver.Apply(target, "Host: h", rules).Response is null));

@@ -13,6 +13,8 @@ public sealed class GeneratedGuardTests : PhpTest
 {
     private const string Rewrite = "\"replace-path ^/v1/(.*) /\\\\1\"";
 
+    private static readonly string[] AdminPages = ["/admin/a", "/admin/tool.php"];
+
     // Keys, rules, and whether /shop is protected too.
     private static readonly (string Keys, string Rules, bool CoversShop)[] Guards =
     [
@@ -25,6 +27,18 @@ public sealed class GeneratedGuardTests : PhpTest
         ("password-file = \"@USERS\", paths { \"/public\".password-file = \"\", \"*.css\".password-file = \"\" }", "", true),
         ("", "\"basic-auth @USERS unless { path-beg /public/ } || { path-end .css }\"", true),
         ("", "\"allow if { path-beg /public/ }\", \"basic-auth @USERS\"", true),
+        ("", "\"set-var txn.open 1 if { path-beg /public/ }\", \"basic-auth @USERS unless { var(txn.open) 1 }\"", true),
+        ("", "\"set-var txn.closed 1 if { path-beg /admin }\", \"basic-auth @USERS if { var(txn.closed) 1 }\"", false),
+    ];
+
+    // Keys and rules that name the files of /staff and /team/, for the servers that have those.
+    private static readonly (string Keys, string Rules)[] FileGuards =
+    [
+        ("paths { \"/staff.html\".password-file = \"@USERS\", \"/team/index.html\".password-file = \"@USERS\" }", ""),
+        ("paths { \"/staff\".password-file = \"@USERS\", \"/team\".password-file = \"@USERS\" }", ""),
+        ("", "\"basic-auth @USERS if { path /staff.html /team/index.html }\""),
+        ("", "\"basic-auth @USERS if { path /staff /team/ }\""),
+        ("", "\"basic-auth @USERS if { path-reg (^/staff|/team/index)[.]html$ [.]php$ }\""),
     ];
 
     // Keys and rules.
@@ -64,7 +78,7 @@ public sealed class GeneratedGuardTests : PhpTest
 
         foreach (var (i, (_, guard, rewrite)) in sites.Index())
         {
-            foreach (var path in ListAttempts(random, guard.CoversShop))
+            foreach (var path in ListAttempts(random, guard.CoversShop ? [.. AdminPages, "/shop"] : AdminPages))
             {
                 var body = (await GetAsync($"s{i}.test{path}", "SCRIPT_NAME: /public")).Body;
                 if (body.Contains("[admin]") || (guard.CoversShop && body.Contains("[shop]")))
@@ -90,17 +104,46 @@ public sealed class GeneratedGuardTests : PhpTest
         }
     }
 
+    [SkippableTheory]
+    [MemberData(nameof(Seeds))]
+    public async Task Guard_for_one_name_of_a_file_covers_the_others(int seed)
+    {
+        await StartServersAsync();
+        string[] targets = [$"to = \"{_express}\"", $"root = \"{Files.Folder}/static\", clean-urls = on"];
+        var texts = (from target in targets
+                     from guard in FileGuards
+                     from rewrite in Rewrites
+                     select Describe(target, guard.Keys, guard.Rules, rewrite)).ToList();
+        Configure(string.Concat(texts.Select((text, i) => $"\"s{i}.test\" {{ {text} }}\n")));
+        var random = new Random(seed);
+        string[] names = ["/staff", "/staff.html", "/team/", "/team/index", "/team/index.html"];
+        List<string> faults = [];
+
+        foreach (var (i, text) in texts.Index())
+        {
+            foreach (var path in ListAttempts(random, names))
+            {
+                if ((await GetAsync($"s{i}.test{path}")).Body.Contains("[staff]"))
+                    faults.Add($"{path} is open in {text}");
+            }
+
+            foreach (var name in names)
+                Assert.Equal("[staff]", (await GetAsync($"s{i}.test{name}", Alice)).Body);
+            Assert.Equal("[shop]", (await GetAsync($"s{i}.test/shop")).Body);
+            Assert.Equal("[public]", (await GetAsync($"s{i}.test/public/a.html")).Body);
+        }
+
+        Assert.True(faults.Count == 0, $"{faults.Count} faults:\n{string.Join('\n', faults.Take(30))}");
+    }
+
     private static string Describe(string target, string keys, string rules, (string Keys, string Rules) rewrite) =>
         $"{target}\n{keys}\n{rewrite.Keys.Replace("@TARGET", target)}\nrules = [{rules}\n{rewrite.Rules}]";
 
-    private static IEnumerable<string> ListAttempts(Random random, bool coversShop)
-    {
-        string[] pages = coversShop ? ["/admin/a", "/admin/tool.php", "/shop"] : ["/admin/a", "/admin/tool.php"];
-        return from page in pages
-               from first in Spellings
-               from path in new[] { first(page), $"/v1{first(page)}", Spellings[random.Next(Spellings.Length)](first(page)) }
-               select path;
-    }
+    private static IEnumerable<string> ListAttempts(Random random, string[] pages) =>
+        from page in pages
+        from first in Spellings
+        from path in new[] { first(page), $"/v1{first(page)}", Spellings[random.Next(Spellings.Length)](first(page)) }
+        select path;
 
     private async Task StartServersAsync()
     {
@@ -113,15 +156,18 @@ public sealed class GeneratedGuardTests : PhpTest
             Files.Write($"static/{name}.html.gz", page);
         }
 
+        Files.Write("static/staff.html", "[staff]");
+        Files.Write("static/team/index.html", "[staff]");
         Write("[admin]", "admin/tool.php");
         Write("""
             <?php $path = preg_replace('~^(/index\.php/?)?/?~', '/', rawurldecode(parse_url($_SERVER['REQUEST_URI'], PHP_URL_PATH)));
             echo ['/admin/a' => '[admin]', '/shop' => '[shop]', '/public/a' => '[public]'][rtrim($path, '/')] ?? '';
             """, "index.php");
         var express = Files.Write("app.js", $$"""
-            const app = require('/usr/share/nodejs/express')();
+            const express = require('/usr/share/nodejs/express'), app = express();
             const pages = { '/admin/a': '[admin]', '/shop': '[shop]', '/public/a': '[public]' };
             for (const path in pages) app.get(path, (request, response) => response.send(pages[path]));
+            app.use(express.static('{{Files.Folder}}/static', { extensions: ['html'] }));
             app.use((request, response) => response.send(pages[new URL(request.url, 'http://a').pathname] ?? ''));
             app.listen({{_express.Port}}, '{{_express.Address}}');
             """);

@@ -4,6 +4,7 @@ namespace HaActors.Host.Tests.Proxy.Paths;
 public sealed class PathReadingTests : SiteProxyTest
 {
     private const string Rewrite = "\"replace-path ^/v1/(.*) /\\\\1\"";
+    private const string Flag = "set-var txn.f 1", HasFlag = "{ var(txn.f) 1 }";
     private const string Password = "password-file = \"@USERS\"";
 
     [Theory]
@@ -16,6 +17,20 @@ public sealed class PathReadingTests : SiteProxyTest
     [InlineData("deny unless { path-end .css .gz }", "/a.php/x.css /admin;x.css", "/A.css /a.tar.gz")]
     [InlineData("deny unless { path-beg /index.php/s/ /Dav/ }", "/index.php/admin /dav/a", "/index.php/s/a /Dav/a")]
     [InlineData("deny unless { path-beg /café/ }", "/cafe/", "/caf%C3%A9/a /caf%c3%a9/a")]
+    [InlineData("deny if { path /team/index.html }", "/team/ /team /Team/ /team/index //x/team/", "/ /team/a /teams/")]
+    [InlineData("deny if { path /index.php /team/index.php }", "/team/", "/ /shop/")]
+    [InlineData("deny if { path /about }", "/about.html /About.html.gz", "/about.htm /about/a.html")]
+    [InlineData("deny if { path-end /about.html }", "/about /a/about/", "/abouts /about/a")]
+    [InlineData("deny if { path /about.html } !{ path /about }", "/about.html", "/about")]
+    [InlineData("deny if { path-reg (/readme.html|[.]php$) }", "/readme", "/ /shop /shop/")]
+    [InlineData("deny if { path-end .html /index.php }", "/a.html", "/ /shop /shop/")]
+    [InlineData("deny if { path-reg ^/up/([0-9]+/)?([0-9]+|index)[.]html }", "/up/1.html", "/up/1 /up/1/")]
+    [InlineData("deny if { path-beg /up/ } { path-end .html }", "/up/a.html", "/up /up/ /up/a")]
+    [InlineData("deny unless { path / /about /a.html }", "/about.html /a", "/ /about /a.html")]
+    [InlineData($"{Flag} if {{ path-beg /public/ }}\", \"deny unless {HasFlag}", "//public/a /public%2Fa /shop", "/public/a%2Fb")]
+    [InlineData($"{Flag} unless {{ path-end .css }}\", \"deny if {HasFlag}", "/a.php/x.css /admin;x.css", "/a.css")]
+    [InlineData($"{Flag} if {{ path /admin }}\", \"deny if {HasFlag}", "/admin /Admin /admin.html //x/admin", "/admins")]
+    [InlineData($"{Flag} if {{ path /admin }}\", \"set-var txn.f 0\", \"deny if {HasFlag} || {{ path /x }}", "/x", "/Admin")]
     public async Task Written_rule_refuses_any_reading_and_exempts_only_all(string rule, string refused, string served)
     {
         Start($"rules = [\"{rule}\"]");
@@ -36,6 +51,10 @@ public sealed class PathReadingTests : SiteProxyTest
     [InlineData($"{Password}, paths.\"/v1/health\".password-file = \"\", rules = [{Rewrite}]", "/health", "/v1/health")]
     [InlineData($"{Password}, paths.\"/a\".password-file = \"\", rules = [\"replace-path /old/(.*) /\\\\1\"]", "/a/old/admin", "/a/b")]
     [InlineData($"rules = [\"basic-auth @USERS unless {{ path-beg /v1/ }}\", {Rewrite}]", "/shop", "/v1/shop")]
+    [InlineData($"paths.\"/team/index.html\".{Password}", "/team/ /team /TEAM/", "/ /team/a")]
+    [InlineData($"paths {{ \"/a.html\".{Password}, \"/b\".{Password} }}, rules = [{Rewrite}]", "/a /b.html /v1/a /v1/b.html", "/ab")]
+    [InlineData($"paths {{ \"*.html\".{Password}, \"/*/a.html\".{Password} }}", "/x/a", "/ /shop /x/b")]
+    [InlineData($"paths.\"/b\" {{ to = @B, {Password} }}", "/b", "/b.html")]
     public async Task Password_covers_the_path_that_the_server_reads(string keys, string refused, string served)
     {
         Start(keys);
@@ -79,6 +98,8 @@ public sealed class PathReadingTests : SiteProxyTest
     [InlineData("deny if { path /about }", "/about.html /about.html.gz", "/")]
     [InlineData("deny unless { path / /a.css }", "/about", "/ /a.css")]
     [InlineData("deny unless { path-end .css } || { path-beg /app/ }", "/missing.css", "/a.css /app/route")]
+    [InlineData($"{Flag} unless {{ path /team/ }}\", \"deny if {HasFlag}", "/about", "/team/")]
+    [InlineData($"{Flag} if {{ path /team/ }}\", \"deny if {{ path-beg /team }} !{HasFlag}", "/team/index.html", "/team/")]
     public async Task Written_rule_covers_all_names_of_a_file(string rule, string refused, string served)
     {
         Array.ForEach(["index.html", "team/index.html", "about.html", "about.html.gz", "a.css"], name => Files.Write($"www/{name}", name));
@@ -86,6 +107,29 @@ public sealed class PathReadingTests : SiteProxyTest
 
         await ExpectAsync(403, refused);
         await ExpectAsync(200, served);
+    }
+
+    // Without root, nothing shows whether the name is a folder or a route.
+    [Theory]
+    [InlineData("paths.\"/languages\".respond = 404", 404)]
+    [InlineData("root = \"WWW\", paths.\"/languages\".respond = 404", 200)]
+    [InlineData("rules = [\"deny 404 if { path-beg /languages } !{ path-beg /index.php/ }\"]", 200)]
+    public async Task Closed_folder_of_a_server_leaves_its_route_open_if_the_site_shows_that(string keys, int status)
+    {
+        Files.Write("www/languages/a.txt", "");
+        Start(keys.Replace("WWW", $"{Files.Folder}/www"));
+
+        await ExpectAsync(404, "/languages/a.txt");
+        await ExpectAsync(status, "/index.php/Languages");
+    }
+
+    [Fact]
+    public async Task Flag_keeps_its_value_for_rules_that_guard_nothing()
+    {
+        Start($"rules = [\"{Flag} if {{ path-beg /api/ }}\", \"set-path /flag if {HasFlag}\"]");
+
+        Assert.Equal("A /flag", (await GetAsync("a.test//api/a")).Summary);
+        Assert.Equal("A /API/a", (await GetAsync("a.test/API/a")).Summary);
     }
 
     [Fact]

@@ -37,6 +37,22 @@ public sealed class PhpSiteTests : PhpTest
     }
 
     [SkippableFact]
+    public async Task Script_gets_the_target_as_it_was_sent_unless_the_site_has_guards()
+    {
+        Write("<?php echo \"$_SERVER[REQUEST_URI]|$_SERVER[PATH_INFO]\";", "index.php");
+        Write("secret", ".env", "dump.sql", "data/a.txt", "../outside.txt");
+        Write("Require all denied", "data/.htaccess");
+        await StartAsync();
+
+        await ExpectAsync(
+            "/files/a%2F..%2Fb = /files/a%2F..%2Fb|", "/index.php/a%2F..%2Fb = /index.php/a%2F..%2Fb|/b",
+            "/a%2F..%2F.env = /a%2F..%2F.env|", "/a%2F..%2F..%2Foutside.txt = /a%2F..%2F..%2Foutside.txt|",
+            "/a%2F..%2Fdump.sql = 404", "/a%2F..%2Fdata/a.txt = 403");
+        Configure(Site("paths.\"/admin\".respond = 403"));
+        await ExpectAsync("/files/a%2F..%2Fb = 400");
+    }
+
+    [SkippableFact]
     public async Task Guards_cover_the_selected_script()
     {
         Write(PrintScript, "index.php", "admin/index.php", "a.php");

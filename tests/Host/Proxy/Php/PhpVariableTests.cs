@@ -65,7 +65,7 @@ public sealed class PhpVariableTests : PhpTest
     }
 
     [SkippableTheory]
-    [InlineData("", "HTTP_COOKIE=a=1; b=2", "HTTP_X_A=1, 2", "HTTP_PROXY=", "HTTPS=", "REMOTE_ADDR=127.0.0.1", "REQUEST_URI=/old?q")]
+    [InlineData("", "HTTP_COOKIE=a=1; b=2", "HTTP_X_A=1, 2", "HTTP_PROXY=", "HTTPS=", "REMOTE_ADDR=127.0.0.1", "REQUEST_URI=/x/../old?q")]
     [InlineData("ha.clients.trusted-proxies = [127.0.0.1]", "HTTPS=on", "REMOTE_ADDR=192.0.2.1", "SERVER_PORT=443")]
     [InlineData("SITE.rules = [\"set-path /index.php/new\"]", "REQUEST_URI=/old?q", "PATH_INFO=/new", "QUERY_STRING=q")]
     [InlineData("SITE { php-env { A = 1, SERVER_NAME = b }, paths.\"/old\".php-env.B = 2 }", "A=1", "B=2", "SERVER_NAME=b")]
