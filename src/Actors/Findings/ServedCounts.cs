@@ -37,8 +37,8 @@ public static class ServedCounts
 
     private static StatusLevel LevelOf(EntryView entry) => entry switch
     {
-        { MayBeServed: true, IsUnconfirmed: true } => StatusLevel.Warning,
         { IsServed: true } => StatusLevel.Good,
+        { MayBeServed: true } => StatusLevel.Warning,
         { State: EntryState.Closed } => StatusLevel.Wanted,
         { State: <= EntryState.Degraded, Certificate: CertificateCondition.Pending } => StatusLevel.Wanted,
         _ => StatusLevel.Bad,

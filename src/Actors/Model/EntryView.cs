@@ -65,11 +65,14 @@ public sealed record EntryView(string Name, EntryState State, ImmutableArray<Bac
     /// <summary>True if it was down, and no request has succeeded since.</summary>
     public bool IsUnconfirmed { get; init; }
 
+    /// <summary>True if the clients of one port or address family fail, although the servers are up.</summary>
+    public bool HasUnservedListener { get; init; }
+
     /// <summary>Null unless it is a site with <c>monitor</c>.</summary>
     public MonitorView? Monitor { get; init; }
 
-    public bool IsServed => MayBeServed && !IsUnconfirmed;
+    public bool IsServed => MayBeServed && !IsUnconfirmed && !HasUnservedListener;
 
-    /// <summary>True if nothing is known to keep its clients from being served.</summary>
+    /// <summary>True unless it has an outage or lacks its certificate.</summary>
     public bool MayBeServed => State <= EntryState.Degraded && Certificate == CertificateCondition.Usable;
 }

@@ -33,8 +33,9 @@ internal sealed class BackendStatus(ExchangeCounters first, BackendSettings back
     private RequestCounts _urlCounts;
     private FailureShare? _outage;
 
-    // Since the last success: the visitors of paths that had worked, all failures, and the clients that left before a page.
-    private Streak _lost, _failed, _tooSlow;
+    // Since the last success: the visitors of paths that had worked, and all failures. Since the last page: the clients that
+    // left, and the pages that had worked and now give 404.
+    private Streak _lost, _failed, _tooSlow, _gone;
     private bool _hasBrokenPath, _hasSlowResponse, _hasNeverWorked;
     private long? _awaitedUntil;
 
@@ -44,7 +45,7 @@ internal sealed class BackendStatus(ExchangeCounters first, BackendSettings back
     private bool _isMostlyBroken;
     private long _succeededAt, _brokenAt = -MaxGapSeconds, _mixedAt = -MaxGapSeconds;
     private long _lastFailureAt, _otherPageAt = -ShortIdleSeconds;
-    private int _idleLimit = MaxIdleSeconds;
+    private int _idleLimit = MaxIdleSeconds, _status;
 
     public StatusProbe Probe { get; } = new(first, PageChecks.ResemblesVisit(backend), PageChecks.ProbesHomePage(backend));
 
@@ -80,11 +81,11 @@ internal sealed class BackendStatus(ExchangeCounters first, BackendSettings back
     /// <param name="origin">Second 0, in Unix milliseconds.</param>
     public void Add(ExchangeCounters reading, bool servesOtherPages, long now, long delay, long origin)
     {
-        var visits = new VisitCounts(_previous, reading);
+        var visits = reading.Since(_previous);
         var wasDown = _outage is not null;
         _previous = reading;
         Probed = Probe.Add(visits, now);
-        if (visits.Failed + visits.Stale + visits.Lost > 0)
+        if (visits.FailedVisits + visits.StaleVisits + visits.LostVisits + visits.GoneVisits > 0)
             (_lastFailureAt, _idleLimit) = (now, MaxIdleSeconds);
         var outages = CountBrokenUrls(visits, now);
         CountLosses(visits, servesOtherPages, now);
@@ -92,33 +93,36 @@ internal sealed class BackendStatus(ExchangeCounters first, BackendSettings back
             Clear();
 
         // Stray failures and a page that was broken already must not date an outage back.
-        var losses = outages + (wasDown || _hasBrokenPath ? visits.Lost : 0) + (_hasNeverWorked ? visits.Failed : 0);
-        _clock.Add(visits, losses, Probe, Probed, wasDown, now);
+        var lost = wasDown || _hasBrokenPath || _clock.IsRunning ? visits.LostVisits : 0;
+        _clock.Add(visits, outages + lost + (_hasNeverWorked ? visits.FailedVisits : 0), Probe, Probed, wasDown, now);
         var hasLostAll = _lost.Count >= MinLosses && _lost.Seconds >= MinSeconds && !(now < _awaitedUntil);
         _outage = FindOutage(hasLostAll && _hasBrokenPath, now, delay, origin);
-        HasRecovered = wasDown && _outage is null && visits.Good > 0;
+        HasRecovered = wasDown && _outage is null && visits.GoodVisits > 0;
 
-        _window.Add(visits.All, visits.Failed + visits.Stale, backend.FailingPercent, now);
-        if (wasDown && _outage is null && visits.Failed == 0)
+        var errors = visits.FailedVisits + visits.StaleVisits;
+        if (errors + visits.HungVisits > 0)
+            _status = errors > 0 ? (int)reading.FailedStatus : 0;
+        _window.Add(visits.Visits, errors + visits.HungVisits, backend.FailingPercent, now);
+        if (wasDown && _outage is null && visits.FailedVisits == 0)
             _window.Dismiss();
         var failsLikeProbe = Probe.Series.Failure is not null && _lost is { Count: > MinLosses / 2, Seconds: >= DefaultDelay };
-        Warning = FindWarning(failsLikeProbe || (hasLostAll && !_hasBrokenPath), (int)reading.FailedStatus);
+        Warning = FindWarning(failsLikeProbe || (hasLostAll && !_hasBrokenPath));
     }
 
-    private long CountBrokenUrls(VisitCounts visits, long now)
+    private long CountBrokenUrls(ExchangeCounters visits, long now)
     {
         // While other pages work, the home page is only one URL.
-        if (visits.HomeResponses + visits.Pages > 0)
+        if (visits.HomeResponses + visits.GoodPages > 0)
             _otherPageAt = visits.HomeResponses > 0 ? -ShortIdleSeconds : now;
-        var outages = visits.Outages + (Probe.LacksHomePage || now - _otherPageAt < ShortIdleSeconds ? 0 : visits.HomeFailures);
-        var successes = visits.Good + visits.Stale;
+        var outages = visits.OutageVisits + (Probe.LacksHomePage || now - _otherPageAt < ShortIdleSeconds ? 0 : visits.HomeFailures);
+        var successes = visits.GoodVisits + visits.StaleVisits;
         _urlCounts = new(_urlCounts.Total + successes + outages, 0, _urlCounts.Failed + outages);
         _urls.Add(_urlCounts);
 
         _succeededAt = successes > 0 ? now : _succeededAt;
         _mixedAt = outages > 0 && _succeededAt >= _brokenAt && now - _brokenAt < MaxGapSeconds && _window.IsExceeded ? now : _mixedAt;
         _brokenAt = outages > 0 ? now : _brokenAt;
-        var pages = visits.Pages == 0 && Probe.HasServedPage ? visits.Good : visits.Pages;
+        var pages = visits.GoodPages == 0 && Probe.HasServedPage ? visits.GoodVisits : visits.GoodPages;
         _excess = Math.Clamp(_excess + (UrlWeight * outages) - ((PageWeight - 1) * pages) - successes, 0, MaxExcess);
         _isMostlyBroken = _excess > 0 && (_isMostlyBroken || _excess >= (now - _mixedAt < MaxGapSeconds ? MaxExcess : MinExcess));
         _broken = _excess == 0 ? default : _broken;
@@ -126,35 +130,37 @@ internal sealed class BackendStatus(ExchangeCounters first, BackendSettings back
         return outages;
     }
 
-    private void CountLosses(VisitCounts visits, bool servesOtherPages, long now)
+    private void CountLosses(ExchangeCounters visits, bool servesOtherPages, long now)
     {
-        var hasSucceeded = visits.Good + visits.Stale > 0;
-        if (hasSucceeded || visits.Slow > 0 || (_lost.Count < MinLosses && now - _lost.LastAt > MaxGapSeconds))
+        var hasSucceeded = visits.GoodVisits + visits.StaleVisits > 0;
+        if (hasSucceeded || visits.SlowVisits > 0 || (_lost.Count < MinLosses && now - _lost.LastAt > MaxGapSeconds))
             (_lost, _awaitedUntil) = (default, null);
 
         // The proxy still reads the response of a client that has left. If that arrives in time, the server was only slow.
-        if (visits is { Lost: > 0, Awaited: > 0 } && _lost is not { Count: >= MinLosses, Seconds: >= MinSeconds })
-            _awaitedUntil ??= now + (long)Math.Ceiling(visits.AwaitedMilliseconds / 1000.0 / visits.Awaited);
+        if (visits is { LostVisits: > 0, AwaitedVisits: > 0 } && _lost is not { Count: >= MinLosses, Seconds: >= MinSeconds })
+            _awaitedUntil ??= now + (long)Math.Ceiling(visits.AwaitedMilliseconds / 1000.0 / visits.AwaitedVisits);
         _hasBrokenPath = visits.BrokenPaths > 0 || (_hasBrokenPath && !hasSucceeded && !servesOtherPages);
-        _lost.Add(visits.Lost, now);
+        _lost.Add(visits.LostVisits, now);
 
         // A node that has just started or taken over knows no path that has worked. Several must fail steadily, as a bot polls only one.
         if (Probe.HasEverSucceeded || now - _failed.LastAt > ShortIdleSeconds)
             (_failed, _failedPaths) = (default, 0);
-        _failed.Add(visits.Failed, now);
+        _failed.Add(visits.FailedVisits, now);
         _failedPaths += visits.NewFailures;
         _hasNeverWorked = _failed is { Count: >= LossesToConfirm, Seconds: >= MaxGapSeconds } && _failedPaths > 1
             && (Probe.Series.EndedAt >= 0 || !backend.UsesStatusProbe);
 
-        if (visits.Pages > 0 || now - _tooSlow.LastAt > MaxGapSeconds)
+        if (visits.GoodPages > 0 || now - _tooSlow.LastAt > MaxGapSeconds)
             (_tooSlow, _hasSlowResponse) = (default, false);
-        _hasSlowResponse |= visits.Slow > 0;
-        _tooSlow.Add(visits.Abandoned, now);
+        _hasSlowResponse |= visits.SlowVisits > 0;
+        _tooSlow.Add(visits.AbandonedVisits, now);
+        _gone = Probe.HasServedPage ? default : _gone;
+        _gone.Add(visits.GoneVisits, now);
     }
 
     private void Clear()
     {
-        _lost = _failed = _broken = default;
+        _lost = _failed = _broken = _gone = default;
         _excess = 0;
         _isMostlyBroken = _hasNeverWorked = false;
     }
@@ -174,11 +180,12 @@ internal sealed class BackendStatus(ExchangeCounters first, BackendSettings back
         };
     }
 
-    private FailureShare? FindWarning(bool losesVisitors, int status) => this switch
+    private FailureShare? FindWarning(bool losesVisitors) => this switch
     {
         _ when backend.FailingPercent == 0 => null,
-        _ when _window.IsExceeded => new(_window.Percent, status) { Path = WorstPath.Text },
-        _ when losesVisitors => new(100, _window.Percent > 0 ? status : 0),
+        _ when _window.IsExceeded => new(_window.Percent, _status) { Path = WorstPath.Text },
+        _ when losesVisitors => new(100, _window.Percent > 0 ? _status : 0),
+        _ when _gone is { Count: >= MinLosses, Seconds: >= DefaultDelay } => new(100, ProbeSeries.NotFound),
         _ when _hasSlowResponse && _tooSlow is { Count: >= MinLosses / 2, Seconds: >= MinSeconds } => new(100, 0) { IsSlow = true },
         _ => null,
     };

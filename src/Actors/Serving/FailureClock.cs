@@ -1,4 +1,5 @@
 using HaActors.Net.Status;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Serving;
 
@@ -23,12 +24,15 @@ internal sealed class FailureClock
 
     public long LastFailureAt { get; private set; }
 
+    /// <summary>True if no success has followed the last failure.</summary>
+    public bool IsRunning => _start is not null && !_isPaused;
+
     /// <param name="losses">The failures that count whatever the probe gets.</param>
     /// <param name="isDown">True if the previous reading has found an outage.</param>
-    public void Add(VisitCounts visits, long losses, StatusProbe probe, ProbeEvent probed, bool isDown, long now)
+    public void Add(ExchangeCounters visits, long losses, StatusProbe probe, ProbeEvent probed, bool isDown, long now)
     {
         var hasFailed = losses + CountLikeProbe(visits, probe, probed, now) > 0;
-        var hasSucceeded = probe.HasServedPage || probed == ProbeEvent.Recovered || (visits.Slow > 0 && !probe.IsDown);
+        var hasSucceeded = probe.HasServedPage || probed == ProbeEvent.Recovered || (visits.SlowVisits > 0 && !probe.IsDown);
         var gap = now - LastFailureAt;
         if (isDown ? _isPaused && hasFailed && gap > MaxGapSeconds : _isPaused || gap > MaxLeadSeconds)
             _start = null;
@@ -36,9 +40,9 @@ internal sealed class FailureClock
         _isPaused = hasSucceeded || (_isPaused && !hasFailed);
         if (hasFailed)
             _start ??= Math.Max(_waitingSince ?? now, now - MaxLeadSeconds);
-        if (hasFailed || (_start is not null && !_isPaused && visits.Waiting > 0 && gap <= RetrySeconds))
+        if (hasFailed || (IsRunning && visits.WaitingVisits > 0 && gap <= RetrySeconds))
             LastFailureAt = now;
-        _waitingSince = visits.Waiting == 0 ? null : _waitingSince ?? now;
+        _waitingSince = visits.WaitingVisits == 0 ? null : _waitingSince ?? now;
     }
 
     /// <param name="origin">Second 0, in Unix milliseconds.</param>
@@ -49,14 +53,14 @@ internal sealed class FailureClock
     }
 
     // The failures of unknown paths may be those of bots, unless the probe fails in the same way. A reliable probe counts like a visitor.
-    private long CountLikeProbe(VisitCounts visits, StatusProbe probe, ProbeEvent probed, long now)
+    private long CountLikeProbe(ExchangeCounters visits, StatusProbe probe, ProbeEvent probed, long now)
     {
         var series = probe.Series;
         var isTrusted = probe.IsReliable || series.LacksPage || !probe.HasEverSucceeded;
         var own = probed == ProbeEvent.Failed && probe.Victims > 0 && (probe.IsReliable || (isTrusted && probe.IsDown && _start is null));
         if (series.HasTimedOut)
-            return visits.Abandoned + (_start is null ? visits.Outages : visits.Failed + (own ? 1 : 0));
+            return visits.AbandonedVisits + (IsRunning ? visits.FailedVisits : 0) + (own && (IsRunning || probe.HasLostWaiter) ? 1 : 0);
         var isCurrent = series.Failure is not null && isTrusted && now - Math.Max(series.EndedAt, LastFailureAt) <= MaxProbeAgeSeconds;
-        return (own ? 1 : 0) + (isCurrent ? visits.Failed + (series.LacksPage ? visits.NotFound : 0) : 0);
+        return (own ? 1 : 0) + (isCurrent ? visits.FailedVisits + (series.LacksPage ? visits.NotFoundVisits : 0) : 0);
     }
 }

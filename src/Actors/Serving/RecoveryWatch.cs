@@ -32,6 +32,9 @@ public sealed class RecoveryWatch
     /// <summary>The backends that this process has seen succeed, after their last reported failure.</summary>
     public IReadOnlySet<string> Working => _working;
 
+    /// <summary>The sites and frontends that had a warning when an earlier process ended.</summary>
+    internal HashSet<string> Warned { get; } = [];
+
     internal DowntimeLedger? Downtimes { get; init; }
 
     public void OnSuccess(string backend)
@@ -45,6 +48,7 @@ public sealed class RecoveryWatch
     {
         foreach (var incident in stored.Where(incident => incident.IsOpen || incident.AwaitsSuccess()))
         {
+            Warned.UnionWith(incident.Kind == IncidentKind.Warning ? incident.ListAffected() : []);
             var since = DateTimeOffset.FromUnixTimeMilliseconds(incident.Start);
             var failure = new RequestFailure(incident.Node, "", RequestVerdict.Failing, since);
             foreach (var span in incident.SplitSpans().Where(span => span.AwaitsSuccess))

@@ -170,6 +170,7 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
         {
             var probe = status.Probe;
             var isAwaited = (probe.Inherited = unconfirmed.GetValueOrDefault(name))?.Probe is not null;
+            probe.WasFailing = map.EntriesOf(name).Any(entry => Recoveries.Warned.Contains(entry.Name));
             var hasPassed = status.Probed == ProbeEvent.Recovered || (status.Probed == ProbeEvent.Passed && isAwaited);
             if (hasPassed || (probe.HasServedPage && probe.Inherited is not null))
                 Recoveries.OnSuccess(name);

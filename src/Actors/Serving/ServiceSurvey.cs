@@ -170,6 +170,7 @@ internal sealed class ServiceSurvey
             Nodes = [.. nodes.Where(node => node != NoNode)],
             Certificate = lacksCertificate ? CertificateCondition.Unusable : CertificateCondition.Usable,
             IsUnconfirmed = entry.Backends.Any(UnconfirmedBackends.Contains),
+            HasUnservedListener = HasUnservedListener(entry, nodes),
             Monitor = entry.Kind == EntryKind.Site ? MonitorViews.GetValueOrDefault(entry.Name) : null,
         };
     }
@@ -183,8 +184,14 @@ internal sealed class ServiceSurvey
         if (nodes.Exists(node => FailsAnyPart(node, entry) || FailsRequests(node, entry)))
             return EntryState.Partial;
         var lacksServer = backends.Any(each => !each.IsUnused && each.Servers.Any(server => server.Condition == ServerCondition.Down));
-        return lacksServer || entry.Backends.Any(FailingBackends.Contains) ? EntryState.Degraded : EntryState.Up;
+        var isDegraded = lacksServer || entry.Backends.Any(FailingBackends.Contains) || HasUnservedListener(entry, nodes);
+        return isDegraded ? EntryState.Degraded : EntryState.Up;
     }
+
+    private bool HasUnservedListener(Entry entry, List<string> nodes) => nodes
+        .SelectMany(node => _snapshot.Reports.GetValueOrDefault(node)?.Problems ?? [])
+        .Where(problem => problem.Kind == ProblemKind.UnservedListener).SelectMany(problem => problem.Expand())
+        .Any(problem => entry.Frontends.Any(frontend => frontend.Name == problem.Subject));
 
     private bool FailsAsAWhole(string node, Entry entry) =>
         node == NoNode || HasFault(node, entry, FaultKind.Listener) || (entry.Backends is [.., var own] && Fails(node, own));

@@ -96,10 +96,9 @@ internal sealed class SiteMonitor(long? downSince, bool isLooping)
     {
         var before = _counters;
         _counters = backends.ToDictionary(backend => backend.Backend, backend => backend.Exchanges);
-        var visits = _counters.Select(each => new VisitCounts(before.GetValueOrDefault(each.Key, ExchangeCounters.None), each.Value))
-            .ToList();
-        var failed = visits.Sum(each => Math.Max(each.Failed, each.Lost));
-        _failuresInARow = visits.Exists(each => each.Good > 0) ? 0 : _failuresInARow + failed;
+        var visits = _counters.Select(each => each.Value.Since(before.GetValueOrDefault(each.Key, ExchangeCounters.None))).ToList();
+        var failed = visits.Sum(each => Math.Max(each.FailedVisits, each.LostVisits));
+        _failuresInARow = visits.Exists(each => each.GoodVisits > 0) ? 0 : _failuresInARow + failed;
         var isNew = _failuresInARow >= FailuresForTurn || visits.Exists(each => each.NewFailures > 0);
         if (failed > 0)
             Series.ForEach(series => series.OnVisitorFailed(now, isNew));

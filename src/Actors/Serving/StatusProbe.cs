@@ -13,7 +13,7 @@ namespace HaActors.Actors.Serving;
 internal sealed class StatusProbe(ExchangeCounters first, bool resemblesVisit, bool probesHomePage)
 {
     // The time without a page before a probe is sent, and before its failure counts. The last applies once pages have refuted a failure.
-    private const int SecondsBeforeProbe = 5, QuietSeconds = 10, RefutedSeconds = 30, HangSeconds = 2;
+    private const int SecondsBeforeProbe = 5, QuietSeconds = 10, RefutedSeconds = 30, HangSeconds = 2, ExplainedSeconds = 120;
 
     // A probe that is not known to work needs this many failed visitors. A site that has never worked needs more than a crawler causes.
     private const int MinWitnesses = 3, MinFailuresFromStart = 10;
@@ -24,7 +24,7 @@ internal sealed class StatusProbe(ExchangeCounters first, bool resemblesVisit, b
     private bool _hasPassed = resemblesVisit && first.HomeResponses > 0;
     private bool _hasHomePage = resemblesVisit && first.HomeResponses > 0;
     private bool _hasHomeResponse = first.HomeResponses > 0;
-    private bool _isRefuted;
+    private bool _isRefuted, _wasLastPageSlow;
 
     // The last probe got its response while visitors waited, as long polls do.
     private bool _waitsByDesign;
@@ -33,6 +33,9 @@ internal sealed class StatusProbe(ExchangeCounters first, bool resemblesVisit, b
 
     /// <summary>The outage from before a restart, a reload or a move of the VIP, until a request succeeds. Otherwise null.</summary>
     public FailureShare? Inherited { get; set; }
+
+    /// <summary>True if it was failing but up when an earlier process ended. One path that keeps failing is then nothing new.</summary>
+    public bool WasFailing { get; set; }
 
     /// <summary>True if the probe fails, and enough visitors confirm it.</summary>
     public bool IsDown { get; private set; }
@@ -52,7 +55,10 @@ internal sealed class StatusProbe(ExchangeCounters first, bool resemblesVisit, b
     public bool LacksHomePage => HasEverSucceeded && !_hasPassed && !_hasHomeResponse;
 
     /// <summary>The visitors that have failed or left since the last page or passed probe.</summary>
-    public long Victims => _trouble.Failed + _trouble.Abandoned + (Series.LacksPage ? _trouble.NotFound : 0);
+    public long Victims => _trouble.Failed.Count + _trouble.Abandoned + (Series.LacksPage ? _trouble.NotFound : 0);
+
+    /// <summary>True if one of the <see cref="Victims"/> has left without a response.</summary>
+    public bool HasLostWaiter => _trouble.Abandoned > 0;
 
     private bool MayHang => _trouble.IsStalled && (!_waitsByDesign || _trouble.Regressions.Count > 0);
 
@@ -74,13 +80,13 @@ internal sealed class StatusProbe(ExchangeCounters first, bool resemblesVisit, b
         return !isDue ? null : new(Series, backend, [])
         {
             IsUrgent = Series.Failure is null && (_trouble.HasBrokenPath || MayHang),
-            SharesTimeout = MayHang && _trouble.HasImpatientVisitor,
+            SharesTimeout = MayHang && (_trouble.HasImpatientVisitor || !_wasLastPageSlow),
             HasLostHomePage = IsReliable && _trouble.HomeFailures > 1 && _trouble.Regressions.Seconds >= RefutedSeconds,
             SeeksPage = seeksPage,
         };
     }
 
-    public ProbeEvent Add(VisitCounts visits, long now)
+    public ProbeEvent Add(ExchangeCounters visits, long now)
     {
         var result = Series.Collect(now);
         if (result != ProbeEvent.None && !Series.HasTimedOut)
@@ -99,22 +105,23 @@ internal sealed class StatusProbe(ExchangeCounters first, bool resemblesVisit, b
         _trouble.Add(visits, now);
 
         var quiet = _isRefuted && !Series.HasTimedOut && !_trouble.HasBrokenPath ? RefutedSeconds : QuietSeconds;
-        var continues = IsDown && (Victims > 0 || (Series.HasTimedOut && visits.Waiting > 0));
-        IsDown = Series.Failure is not null && (continues || (now - _lastPageAt >= quiet && HasWitnesses()));
+        var continues = IsDown && (Victims > 0 || (Series.HasTimedOut && visits.WaitingVisits > 0));
+        IsDown = Series.Failure is not null && (continues || (now - _lastPageAt >= quiet && HasWitnesses(now)));
         Hangs = Series.GetWait(now) >= HangSeconds && _trouble is { IsStalled: true, Regressions.Count: > 0, Abandoned: > 0 };
         return result;
     }
 
-    private void CountSuccesses(VisitCounts visits, long now)
+    private void CountSuccesses(ExchangeCounters visits, long now)
     {
-        _hasPages |= visits.Pages + visits.HomeResponses > 0;
-        HasServedPage = visits.Pages > 0 || (visits.Good > 0 && !_hasPages && !_hasPassed);
+        _hasPages |= visits.GoodPages + visits.HomeResponses > 0;
+        HasServedPage = visits.GoodPages > 0 || (visits.GoodVisits > 0 && !_hasPages && !_hasPassed);
         if (HasServedPage)
         {
             var endsOutage = Series.LacksPage || (IsReliable && _trouble.Regressions.Count > 0);
             _isRefuted |= Series is { Failure: not null, HasTimedOut: false } && !endsOutage;
             _hasHomePage &= !Series.LacksPage;
             _lastPageAt = now;
+            _wasLastPageSlow = _trouble.Overdue > 0;
             _trouble = default;
             Series.Dismiss();
         }
@@ -124,7 +131,7 @@ internal sealed class StatusProbe(ExchangeCounters first, bool resemblesVisit, b
         _hasPassed |= _hasHomePage;
     }
 
-    private bool HasWitnesses()
+    private bool HasWitnesses(long now)
     {
         var needed = IsReliable && !Series.LacksPage ? 1 : MinWitnesses;
         var hasRegressed = _trouble.Regressions.Count > 0;
@@ -134,35 +141,38 @@ internal sealed class StatusProbe(ExchangeCounters first, bool resemblesVisit, b
         // A scanner must not take down an API whose home page has always been broken.
         if (IsReliable || hasRegressed || Series.LacksPage)
             return Victims >= needed;
-        return !HasEverSucceeded && _trouble.Failed >= (Inherited is null ? MinFailuresFromStart : MinWitnesses);
+        var isExplained = WasFailing && Inherited is null && _trouble.Paths <= 1 && now - _trouble.Failed.FirstAt < ExplainedSeconds;
+        return !HasEverSucceeded && !isExplained && _trouble.Failed.Count >= (Inherited is null ? MinFailuresFromStart : MinWitnesses);
     }
 
     /// <summary>What visitors have got since the last page or passed probe.</summary>
     private struct Trouble
     {
-        public long Failed, Abandoned, NotFound, HomeFailures, Overdue;
-        public Streak Regressions;
+        public long Abandoned, NotFound, HomeFailures, Overdue, Paths;
+        public Streak Failed, Regressions;
         public bool IsStalled, HasBrokenPath, HasImpatientVisitor;
         public long? LastAt;
 
         private long? _silentSince, _leavingSince;
 
-        public void Add(VisitCounts visits, long now)
+        public void Add(ExchangeCounters visits, long now)
         {
             // A slow response ends a stall. It does not outweigh a failed probe, because some servers respond with 200 to a cancellation.
-            _leavingSince = visits.Slow > 0 ? null : _leavingSince;
-            _leavingSince ??= visits.Abandoned > 0 ? now : null;
-            _silentSince = visits.Waiting == 0 || visits.All > visits.Abandoned || visits.Slow > 0 ? null : _silentSince ?? now;
-            Overdue = now - _silentSince >= ProbeRun.TimeoutSeconds ? visits.Waiting : 0;
-            IsStalled = Overdue > 0 || (visits.Waiting > 0 && now - _leavingSince >= ProbeRun.TimeoutSeconds);
-            Failed += visits.Failed;
-            NotFound += visits.NotFound;
+            _leavingSince = visits.SlowVisits > 0 ? null : _leavingSince;
+            _leavingSince ??= visits.AbandonedVisits > 0 ? now : null;
+            var hasResponse = visits.Visits > visits.AbandonedVisits || visits.SlowVisits > 0;
+            _silentSince = visits.WaitingVisits == 0 || hasResponse ? null : _silentSince ?? now;
+            Overdue = now - _silentSince >= ProbeRun.TimeoutSeconds ? visits.WaitingVisits : 0;
+            IsStalled = Overdue > 0 || (visits.WaitingVisits > 0 && now - _leavingSince >= ProbeRun.TimeoutSeconds);
+            Failed.Add(visits.FailedVisits, now);
+            Paths += visits.NewFailures;
+            NotFound += visits.NotFoundVisits;
             HomeFailures += visits.HomeFailures;
-            Abandoned += visits.Abandoned;
-            Regressions.Add(visits.Regressions + Math.Min(visits.Abandoned, visits.Lost), now);
+            Abandoned += visits.AbandonedVisits;
+            Regressions.Add(visits.RegressedVisits + Math.Min(visits.AbandonedVisits, visits.LostVisits), now);
             HasBrokenPath |= visits.BrokenPaths > 0;
-            HasImpatientVisitor |= visits.Abandoned + visits.PromptWaiting + visits.Lost > 0;
-            LastAt = visits.Failed + visits.Abandoned + Overdue > 0 ? now : LastAt;
+            HasImpatientVisitor |= visits.AbandonedVisits + visits.PromptWaitingVisits + visits.LostVisits > 0;
+            LastAt = visits.FailedVisits + visits.AbandonedVisits + Overdue > 0 ? now : LastAt;
         }
     }
 }

@@ -1,3 +1,5 @@
+using HaActors.Net.Traffic.Stats;
+
 namespace HaActors.Actors.Serving;
 
 /// <summary>
@@ -24,16 +26,16 @@ internal sealed class VisitorStall
     public bool IsProven { get; private set; }
 
     /// <param name="visits">Those of all backends that the monitor covers.</param>
-    public void Add(IReadOnlyCollection<VisitCounts> visits, long now)
+    public void Add(IReadOnlyCollection<ExchangeCounters> visits, long now)
     {
         // A stale page hides a failure. A site without pages may consist of assets or redirects.
-        var hasPage = visits.Any(each => each.Pages > each.Stale);
+        var hasPage = visits.Any(each => each.GoodPages > each.StaleVisits);
         _hasHadPages |= hasPage;
-        var isServed = hasPage || visits.Any(each => each.Slow > 0 || (each.Good > 0 && !_hasHadPages));
-        var isWaiting = visits.Any(each => each.PromptWaiting > 0);
+        var isServed = hasPage || visits.Any(each => each.SlowVisits > 0 || (each.GoodVisits > 0 && !_hasHadPages));
+        var isWaiting = visits.Any(each => each.PromptWaitingVisits > 0);
         FindPolls(isServed, isWaiting, now);
         _waitingSince = isWaiting && !isServed ? _waitingSince ?? now : null;
-        _hasLoss |= Since is not null && visits.Any(each => each.Lost > 0);
+        _hasLoss |= Since is not null && visits.Any(each => each.LostVisits > 0);
         if (isServed || (_waitingSince is null && !_hasLoss))
             Restart();
         Since ??= _waitingSince;

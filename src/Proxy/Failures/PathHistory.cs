@@ -3,9 +3,10 @@ namespace HaActors.Proxy.Failures;
 /// <summary>Like <see cref="UrlHistory"/>, for URLs without their queries, which many APIs never repeat.</summary>
 internal sealed class PathHistory
 {
+    public const int MaxPromptMilliseconds = 5000;
+
     private const int Worked = 1, Failing = 2, Prompt = 4;
     private const int Flags = Worked | Failing | Prompt;
-    private const int MaxPromptMilliseconds = 5000;
 
     // A long poll returns at once whenever two events come close together, so a prompt success soon after a slow one says nothing.
     // The path counts as slow for as long as that response took, plus this time: for 55 s after a poll of 25 s.

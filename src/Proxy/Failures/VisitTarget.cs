@@ -54,12 +54,26 @@ internal readonly record struct VisitTarget(int Url, int Path, bool IsHomePage, 
             counters.Add(ExchangeCounter.RegressedVisits, 1);
     }
 
+    public void CountNotFound(CounterCell counters, UrlHistory urls, string backend)
+    {
+        counters.Add(ExchangeCounter.NotFoundVisits, 1);
+        if (!IsAsset && urls.HasWorked(Url) && (urls.OnFailure(Url, backend) || IsHomePage))
+            counters.Add(ExchangeCounter.GoneVisits, 1);
+    }
+
     /// <summary>Counts a client that has left without a response.</summary>
-    public void CountAbandonment(CounterCell counters, UrlHistory urls, long now)
+    public void CountAbandonment(CounterCell counters, UrlHistory urls, long milliseconds, long now)
     {
         counters.Add(ExchangeCounter.AbandonedVisits, 1);
-        if (urls.Paths.ShouldBePrompt(Path, now))
-            CountLoss(counters, urls, hasWorked: true);
+        if (!urls.Paths.ShouldBePrompt(Path, now))
+            return;
+        CountLoss(counters, urls, hasWorked: true);
+
+        // A long poll may once have responded at once, but it has only one path.
+        if (milliseconds <= PathHistory.MaxPromptMilliseconds || (!IsHomePage && counters.Read(ExchangeCounter.HungPath) == Path))
+            return;
+        counters.Set(ExchangeCounter.HungPath, Path);
+        counters.Add(ExchangeCounter.HungVisits, 1);
     }
 
     private void CountLoss(CounterCell counters, UrlHistory urls, bool hasWorked)

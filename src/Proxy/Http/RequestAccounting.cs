@@ -348,7 +348,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         }
         else if (IsAbandoned)
         {
-            _target.CountAbandonment(route.Counters, urls, Loop.Now);
+            _target.CountAbandonment(route.Counters, urls, Loop.Now - _headAt, Loop.Now);
         }
         else if (LimitDecision.ForwardedClient is { } client)
         {
@@ -356,7 +356,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         }
         else if (_record.Status == 404)
         {
-            route.Counters.Add(ExchangeCounter.NotFoundVisits, 1);
+            _target.CountNotFound(route.Counters, urls, route.Name);
         }
     }
 

@@ -62,6 +62,18 @@ public sealed class ServiceSurveyTests : VirtualTimeTest
         Assert.Equal(EntryState.Down, Survey(Healthy.Reporting("h2", report => report with { Problems = [expired] }), settings).State);
     }
 
+    [Theory]
+    [InlineData("h1", EntryState.Up, true)]
+    [InlineData("h2", EntryState.Degraded, false)]
+    public void Entry_is_not_served_while_its_owner_has_an_unserved_listener(string node, EntryState state, bool isServed)
+    {
+        StatusMessages.ReportedProblem refused = new("unserved-listener", "www", false, "", 0);
+
+        var entry = Survey(Healthy.Reporting(node, report => report with { Problems = [refused] }));
+
+        Assert.Equal((state, isServed, true), (entry.State, entry.IsServed, entry.MayBeServed));
+    }
+
     [Fact]
     public void Frontend_with_several_backends_stays_unconfirmed_until_any_of_them_succeeds()
     {

@@ -54,7 +54,7 @@ internal sealed record AlertView(IReadOnlyList<Finding> Causes, List<string> Sen
             .Where(cause => cause.Problem != ProblemKind.Alerts || !cause.Nodes.Contains(node));
         return new AlertView([.. causes], senders, status.OutcomeOf)
         {
-            Unserved = [.. status.Entries.Where(entry => !entry.IsServed).Select(entry => entry.Name)],
+            Unserved = [.. status.Entries.Where(entry => !entry.MayBeServed || entry.IsUnconfirmed).Select(entry => entry.Name)],
             Services = [.. status.Entries.Where(entry => entry.Kind == EntryKind.Service).Select(entry => entry.Name)],
             Status = status,
             WorkedAt = status.Entries.Where(each => each.Kind == EntryKind.Site)

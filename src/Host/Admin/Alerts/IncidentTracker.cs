@@ -29,6 +29,7 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
     private readonly ClientFailures _failures = new();
     private readonly SiteCauses _siteCauses = new();
     private readonly SiteRecoveries _siteRecoveries = new();
+    private SiteClocks _siteClocks = new();
     private Dictionary<string, AlertEntry> _entries = [];
     private AlertSettings _settings = AlertSettings.None;
     private AlertView _view = null!;
@@ -88,7 +89,11 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
     }
 
     /// <summary>Forgets what this node has seen, so that each cause must last for the delay again.</summary>
-    public void Reset() => _histories.Clear();
+    public void Reset()
+    {
+        _histories.Clear();
+        _siteClocks = new();
+    }
 
     private static AlertEntry Close(AlertEntry notice) => notice with { State = AlertState.Closed, Reason = AlertReason.Notice };
 
@@ -104,6 +109,7 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
     private void UpdateHistories()
     {
         _failures.Update(_view, _now);
+        _siteClocks.Update(_view, Open, _settings, table.Now);
         _siteCauses.Sent.ForEach(key => _histories.Remove(key));
         var causes = _view.Causes.ToDictionary(cause => cause.Key);
         var current = causes.Keys.Concat(Open.Select(entry => entry.Key)).ToHashSet();
@@ -139,15 +145,33 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
 
     private List<AlertEntry> FindAlerts(List<Finding> causes, List<AlertEntry> notices)
     {
-        var changes = causes.Select(FindChange).OfType<Change>().ToList();
+        var changes = causes.Select(cause => AddSiteTimes(cause, FindChange(cause))).OfType<Change>().ToList();
         if (Open.Count() >= MaxOpen)
             changes.RemoveAll(change => OpenEntryOf(change.Entry.Key) is null);
-        if (!changes.Exists(change => change.Age >= change.Wait + _stagger) && !notices.Exists(IsDue))
+        var due = changes.FindAll(change => change.Age >= change.Wait + _stagger);
+        if (due.Count == 0 && !notices.Exists(IsDue))
             return [];
+
+        // The errors of a bot must not turn a hiccup into a critical alert, or split an outage that is still spreading.
+        if (notices.Count == 0 && due.TrueForAll(change => change.IsFailingShare))
+            changes.RemoveAll(change => !change.IsFailingShare);
 
         // Causes that began at about the same time are one incident. After a failover or a crash, even a slow one is no planned work.
         var together = changes.Where(change => change.Age >= (notices.Count > 0 && change.Wait > Delay ? Delay : change.Wait) / 3);
         return [.. together.Take(MaxPerMessage).Select(change => AssignKey(change.Entry)), .. notices.Select(Close)];
+    }
+
+    private Change? AddSiteTimes(Finding cause, Change? change)
+    {
+        if (change is not { Entry.IsBad: true } || cause.Problem != ProblemKind.FailedRequests)
+            return change;
+        if (_siteClocks.GetAge(cause) is var age && age > change.Age)
+            change = change with { Age = age };
+        var total = _siteClocks.GetRepeatedTime(cause);
+        if (change.Age >= change.Wait + _stagger || total < change.Wait + _stagger)
+            return change;
+        var text = PrintableText.Truncate(Repeatedly + cause.Text, MaxTextLength);
+        return change with { Age = total, Entry = change.Entry with { Text = text } };
     }
 
     private AlertEntry AssignKey(AlertEntry entry) => SiteAlertKey.IsUnsent(entry.Key)
@@ -321,5 +345,8 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
 
     /// <param name="Age">How long the change has lasted.</param>
     /// <param name="Wait">How long it must last.</param>
-    private sealed record Change(AlertEntry Entry, TimeSpan Age, TimeSpan Wait);
+    private sealed record Change(AlertEntry Entry, TimeSpan Age, TimeSpan Wait)
+    {
+        public bool IsFailingShare => Entry.Key.StartsWith("failing ", StringComparison.Ordinal);
+    }
 }

@@ -47,6 +47,14 @@ internal static class CounterTable<T>
         return (T)result;
     }
 
+    /// <summary>Subtracts the totals that are single numbers.</summary>
+    public static T Subtract(T copy, T older)
+    {
+        foreach (var field in Fields.Where(each => each.Declaration.Kind == CounterKind.Total))
+            field.Set(copy, field.Get(copy) - field.Get(older));
+        return copy;
+    }
+
     public static T Clear(T copy, Predicate<CounterKind> selects)
     {
         object result = copy;

@@ -68,7 +68,12 @@ internal static class ExchangeCounter
 
     /// <summary>The hash of a client that <see cref="ProxiedRefusals"/> has counted lately.</summary>
     public const int RefusedClient = Visits + 22;
-    public const int Count = Visits + 23;
+    public const int GoneVisits = Visits + 23;
+    public const int HungVisits = Visits + 24;
+
+    /// <summary>The hash of the path that <see cref="HungVisits"/> has counted last.</summary>
+    public const int HungPath = Visits + 25;
+    public const int Count = Visits + 26;
 
     public const int StatusRange = 1000;
 

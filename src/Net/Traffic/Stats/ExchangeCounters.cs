@@ -102,6 +102,14 @@ public sealed record ExchangeCounters
     [Counter(CounterKind.Total, Cell = ExchangeCounter.NotFoundVisits)]
     public long NotFoundVisits { get; init; }
 
+    /// <summary>Those of <see cref="NotFoundVisits"/> for a page that has worked, unless they repeat the previous such visit.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.GoneVisits)]
+    public long GoneVisits { get; init; }
+
+    /// <summary>Those of <see cref="LostVisits"/> that waited in vain for several seconds, and that are no long polls.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.HungVisits)]
+    public long HungVisits { get; init; }
+
     /// <summary>The failed and lost visits whose path was not failing already.</summary>
     [Counter(CounterKind.Total, Cell = ExchangeCounter.NewFailures)]
     public long NewFailures { get; init; }
@@ -155,6 +163,9 @@ public sealed record ExchangeCounters
     /// <summary>The sum of all latencies, in milliseconds.</summary>
     [Counter(CounterKind.Total, Cell = ExchangeCounter.LatencyTotal)]
     public long LatencyTotal { get; init; }
+
+    /// <summary>Returns this reading with the increase of each total, except for the arrays.</summary>
+    public ExchangeCounters Since(ExchangeCounters before) => CounterTable<ExchangeCounters>.Subtract(this with { }, before);
 
     internal static ExchangeCounters FromCells(ImmutableArray<CounterCell> cells, int first)
     {

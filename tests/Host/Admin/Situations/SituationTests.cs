@@ -65,6 +65,14 @@ public sealed class SituationTests
             .Respond(404).Run(60, "/api/1").Was(Bad, 45).Sent("status 404").Reload().Run(60).Was(Warning).Respond(200)),
         ["404 on an API whose home page has never worked"] = new(Silent, node => node
             .Respond(404).Run(300, "/ /x").Was(Good, 300), Known: Panels),
+        ["API without a home page gives only 404"] = new(Warned, node => node
+            .Respond(404).Run(120, Panels).Was(Warning, 80).Sent("100% got status 404").Respond(200).Run(1, Panels), Known: Panels),
+        ["one deleted URL is polled"] = new(Silent, node => node.Respond(404).Run(300, "/api/1").Was(Good, 300), Known: Panels),
+        ["pages hang while a program polls a URL that works"] = new(Warned, node => node
+            .Respond(path => path == "/up" ? 200 : Hangs).Run(120, "/api/1 /api/2 /up", 2).Was(Warning, 90).Respond(200).Run(60, Panels)),
+        ["long poll that once responded at once is abandoned beside pages"] = new(Silent, node => node
+            .Run(1, "/poll?a /poll?b").Respond(path => path.Contains('?') ? Hangs : 200).Run(300, "/ /poll?a /poll?b").Was(Good, 300)
+            .Respond(200)),
         ["home page is removed while other pages work"] = new(Silent, node => node
             .Respond(path => path.StartsWith("/api", StringComparison.Ordinal) ? 200 : 404).Run(300, "/ /x /api/1").Was(Good, 300)),
         ["API is broken from the start"] = new("WARNING CRITICAL RESOLVED RESOLVED", node => node

@@ -38,7 +38,7 @@ internal sealed class VisitCounter(ManualClock clock)
         _cell.Add(ExchangeCounter.Visits, 1);
         if (status == VirtualApplication.Hangs)
         {
-            target.CountAbandonment(_cell, _urls, Now);
+            target.CountAbandonment(_cell, _urls, 1000 * seconds, Now);
         }
         else if (status >= 500)
         {
@@ -53,7 +53,7 @@ internal sealed class VisitCounter(ManualClock clock)
         }
         else if (status == 404)
         {
-            _cell.Add(ExchangeCounter.NotFoundVisits, 1);
+            target.CountNotFound(_cell, _urls, "app");
         }
     }
 
