@@ -22,7 +22,10 @@ internal sealed class ClockSteps(IncidentTable table)
         // The monotonic clock also stands still while the machine is suspended, which is no step.
         var suspended = ReadSuspendedTime() - _suspended;
         _suspended += suspended;
-        return Math.Abs(step - suspended) < MinStep ? 0 : step - suspended;
+        // The two clocks behind that time are coarse, and are not read at the same moment.
+        if (suspended >= MinStep)
+            step -= suspended;
+        return Math.Abs(step) < MinStep ? 0 : step;
     }
 
     private static long ReadSuspendedTime()
