@@ -223,8 +223,4 @@ internal sealed class ConfigReadContext
 
     /// <inheritdoc cref="FailUndecided(string, string?, string, string)" path="/summary"/>
     public void FailUndecided(ConfigError error) => _undecided.Add(error);
-
-    /// <inheritdoc cref="FailUndecided(string, string?, string, string)"/>
-    public void FailUndecided(ConfigValue value, string rule) =>
-        FailUndecided(value.Path, (value as ConfigScalar)?.Text, rule, value.Source);
 }

@@ -58,9 +58,12 @@ internal sealed class FailureClock
         var series = probe.Series;
         var isTrusted = probe.IsReliable || series.LacksPage || !probe.HasEverSucceeded;
         var own = probed == ProbeEvent.Failed && probe.Victims > 0 && (probe.IsReliable || (isTrusted && probe.IsDown && _start is null));
+        if (series.HasTimedOut && IsRunning)
+            return visits.AbandonedVisits + visits.FailedVisits + (own ? 1 : 0);
         if (series.HasTimedOut)
-            return visits.AbandonedVisits + (IsRunning ? visits.FailedVisits : 0) + (own && (IsRunning || probe.HasLostWaiter) ? 1 : 0);
+            return visits.AbandonedVisits + (own && probe.HasLostWaiter ? 1 : 0);
         var isCurrent = series.Failure is not null && isTrusted && now - Math.Max(series.EndedAt, LastFailureAt) <= MaxProbeAgeSeconds;
-        return (own ? 1 : 0) + (isCurrent ? visits.FailedVisits + (series.LacksPage ? visits.NotFoundVisits : 0) : 0);
+        var alike = visits.FailedVisits + (series.LacksPage ? visits.NotFoundVisits : 0);
+        return (own ? 1 : 0) + (isCurrent ? alike : 0);
     }
 }

@@ -64,9 +64,10 @@ internal sealed class FileLogBuilder(FileVersions versions, RevisionHistory hist
             var isNamed = content is not null || bundle.NamesFolderOf(path);
             if (isNamed && FindEarlierDigest(path, number) is { } earlier && earlier != digest)
             {
+                var deployed = command.IsDeployment ? digest : null;
                 var cause = hasGap
                     ? new ChangeCause(number, Deployed: null, IsRolledBack: false)
-                    : new ChangeCause(number, command.IsDeployment ? digest : null, command.IsRollback) { Author = command.Author };
+                    : new ChangeCause(number, deployed, command.IsRollback) { Author = command.Author };
                 var kind = kinds.GetValueOrDefault(path);
                 var salts = command.Files.FirstOrDefault(file => file.Path == path)?.Salts ?? SaltFindings.None;
                 log = kind.HasEntries()
