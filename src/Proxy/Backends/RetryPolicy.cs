@@ -54,7 +54,7 @@ internal static class RetryPolicy
     public const long PauseMilliseconds = 1000;
 
     // Apache and port forwarders close an idle connection, and still accept and discard a request that crosses the close. That looks like a
-    // crash, except for its time. On an overloaded machine, such closes came up to 64 ms after the request.
+    // crash, except for its time. On an overloaded machine, such closes came up to 64 ms after the request. A later reset proves nothing.
     private const long MaxCrossingMilliseconds = 250;
 
     /// <param name="status">Only for <see cref="AttemptFailure.Status"/>.</param>
@@ -71,7 +71,7 @@ internal static class RetryPolicy
                 return failover is { RetriesConnections: true } ? NextAttempt.FailOver : configured;
             case AttemptFailure.Closed when CanMove(exchange, backend) && failover?.TryBeginRepeat() == true:
                 return NextAttempt.FailOver;
-            case AttemptFailure.Closed when WasUnread(exchange.Connection!) && failover?.TryBeginRepeat() == true:
+            case AttemptFailure.Closed when WasResetUnread(exchange) && failover?.TryBeginRepeat() == true:
                 return NextAttempt.Reconnect;
             // After 500 or 504, the application has probably run the request.
             case AttemptFailure.Status when status is 502 or 503 && CanMove(exchange, backend) && failover?.TryBeginRepeat() == true:
@@ -81,9 +81,9 @@ internal static class RetryPolicy
         }
     }
 
-    /// <summary>True if a connection that has just closed was reused, and the close was not a result of the request.</summary>
+    /// <summary>True if a connection that has just closed was reused, and its server has not begun to work on the request.</summary>
     public static bool IsStale(Exchange exchange) => exchange.Connection is { Uses: > 0 } connection
-        && (WasUnread(connection) || connection.Loop.Now - exchange.Search.Connected <= MaxCrossingMilliseconds);
+        && (HasJustSent(exchange) || (!connection.IsStream && Sockets.UnacknowledgedBytes(connection.Fd) > 0));
 
     /// <summary>True if a request whose host name a server has refused may try another. No server is tried twice.</summary>
     public static bool MayOfferHostElsewhere(Exchange exchange, LoopBackend backend, ReadOnlySpan<LoopServer> tried)
@@ -114,10 +114,12 @@ internal static class RetryPolicy
         _ => NextAttempt.SameServer,
     };
 
-    // A close with unread data sends a reset, and one before the request's arrival does not acknowledge it. PHP-FPM runs a script before it
-    // has read the last record, so its reset shows nothing.
-    private static bool WasUnread(ServerConnection connection) =>
-        connection is { IsStream: false, Codec: null } && (connection.IsBroken || Sockets.UnacknowledgedBytes(connection.Fd) > 0);
+    private static bool HasJustSent(Exchange exchange) =>
+        exchange.Backend!.Loop.Now - exchange.Search.Connected <= MaxCrossingMilliseconds;
+
+    // A close with unread data sends a reset. PHP-FPM runs a script before it has read the last record, so its reset shows nothing.
+    private static bool WasResetUnread(Exchange exchange) =>
+        exchange.Connection is { IsBroken: true, Codec: null } && HasJustSent(exchange);
 
     private static bool CanMove(Exchange exchange, LoopBackend backend) =>
         exchange is { Failover.IsSticky: false, Server: { } failed } && backend.HasTrustedServer(except: failed, []);

@@ -52,24 +52,20 @@ public sealed class IdleLinkTests
         Assert.Matches(" app/s1 .* 200 40 - - ---- ", plane.NextLogLine());
     }
 
-    // As uWSGI does after a slow clean-up, or Node.js when its idle timer fires after a long task.
     [Fact]
-    public void Request_that_the_server_has_left_unread_is_retried_however_late_the_close()
+    public void Request_is_not_repeated_if_the_server_resets_the_connection_after_working_on_it()
     {
         using var plane = new HttpProxyFixture();
         var clock = new LoopClock(plane.Plane);
         (var client, var server) = plane.CompleteRequest();
         client.SendText(Get);
-        ProxyFixture.WaitUntil(() => server.Available == Get.Length, "the request");
-        // TCP_QUICKACK, so that only the reset shows that the request is unread.
+        server.Expect(Get);
+        // TCP_QUICKACK. The kernel would acknowledge the request within the time that the test skips.
         server.SetRawSocketOption(optionLevel: 6, optionName: 12, BitConverter.GetBytes(1));
         clock.Advance(2000);
         server.Close(timeout: 0);
 
-        var fresh = plane.Accept();
-        fresh.Expect(Get);
-        fresh.SendText(Ok);
-        client.Expect(Ok);
+        client.Expect("HTTP/1.1 502");
     }
 
     // Without a response, the client treats the connection as stale and retries if that is safe (HAProxy does the same; RFC 9112 section
