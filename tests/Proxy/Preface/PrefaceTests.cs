@@ -243,8 +243,10 @@ public sealed class PrefaceTests
         Assert.Equal(records, server.ReceiveExactly(records.Length));
         var buffer = new byte[ClientHello.MaxJoinedLength];
         for (var length = 6; length < records.Length; length++)
-            Assert.Equal(
-                PrefaceState.Incomplete, ClientHello.Read(ClientHello.JoinRecords(records.AsSpan(0, length), buffer), out _, out _));
+        {
+            var joined = ClientHello.JoinRecords(records.AsSpan(0, length), buffer);
+            Assert.Equal(PrefaceState.Incomplete, ClientHello.Read(joined, out _, out _));
+        }
     }
 
     [Fact]
