@@ -46,7 +46,7 @@ internal sealed class ConfigurationState(ListenerState listeners, GrantTable gra
     public ImmutableDictionary<string, string> Apply(ProxyConfiguration next, WorkerProcess? worker)
     {
         List<MapUse> maps = [];
-        var files = SettingsFiles.Read(next, maps);
+        var files = SettingsFiles.Read(next, maps, IsRepeated(next) ? _files! : FileSnapshot.Empty);
         ImmutableDictionary<string, string> failures = [];
         lists.Reconfigure(next, files, maps, () => failures = Apply(next, files, worker));
         return failures;
@@ -97,6 +97,11 @@ internal sealed class ConfigurationState(ListenerState listeners, GrantTable gra
     }
 
     private static string?[] TrustFilesOf(ServerPool pool) => [pool.Tls?.CaFile, pool.Tls?.CrlFile];
+
+    // Restarted actors send the same settings again. Only a reload, which reads new ones, has checked the files as they are now.
+    private bool IsRepeated(ProxyConfiguration next) => !next.Frontends.IsEmpty
+        && next.Frontends.SequenceEqual(Active.Frontends, (one, other) => ReferenceEquals(one, other))
+        && next.Pools.Values.All(pool => Active.Pools.GetValueOrDefault(pool.Name)?.Revision == pool.Revision);
 
     private ImmutableDictionary<string, string> Apply(ProxyConfiguration next, FileSnapshot files, WorkerProcess? worker)
     {

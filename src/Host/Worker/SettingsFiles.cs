@@ -21,10 +21,11 @@ internal static class SettingsFiles
     private static readonly ConcurrentDictionary<string, bool> Hung = [];
 
     /// <param name="maps">Receives each use of a map.</param>
-    public static FileSnapshot Read(ProxyConfiguration configuration, List<MapUse> maps)
+    /// <param name="known">The files that are not read again.</param>
+    public static FileSnapshot Read(ProxyConfiguration configuration, List<MapUse> maps, FileSnapshot known)
     {
         // Each file is read once, so all settings get the same content.
-        Dictionary<string, byte[]> loaded = [];
+        Dictionary<string, byte[]> loaded = new(known.Contents);
         return FileSnapshot.Record(
             ReadParts, (file, read) => loaded.GetValueOrDefault(file) ?? (loaded[file] = LoadOnDiskThread(file, read)));
 

@@ -42,6 +42,21 @@ public sealed class ChangedListTests : WorkerTest
     }
 
     [Fact]
+    public async Task Only_a_reload_reads_a_map_again_and_restarted_actors_do_not()
+    {
+        var map = Files.Write("a.map", "/a first\n");
+        var rule = $"set-header X-Note %[path,map({map})]";
+        ConfigureRules(rule);
+        File.WriteAllText(map, "/a second\n");
+
+        Proxy.Apply(Proxy.Configuration!);
+        Assert.Equal("appfirst", await GetAsync("/a"));
+
+        ConfigureRules(rule);
+        Assert.Equal("appsecond", await GetAsync("/a"));
+    }
+
+    [Fact]
     public async Task Change_resumes_only_with_its_own_version_of_the_file()
     {
         var access = (IListAccess)Proxy;
