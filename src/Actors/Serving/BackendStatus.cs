@@ -36,7 +36,7 @@ internal sealed class BackendStatus(ExchangeCounters first, BackendSettings back
     // Since the last success: the visitors of paths that had worked, and all failures. Since the last page: the clients that
     // left, and the pages that had worked and now give 404.
     private Streak _lost, _failed, _tooSlow, _gone;
-    private bool _hasBrokenPath, _hasSlowResponse, _hasNeverWorked;
+    private bool _hasBrokenPath, _hasSlowResponse, _hasNeverWorked, _isSuspended;
     private long? _awaitedUntil;
 
     // The failures of different URLs that had worked, less the successes.
@@ -89,13 +89,19 @@ internal sealed class BackendStatus(ExchangeCounters first, BackendSettings back
             (_lastFailureAt, _idleLimit) = (now, MaxIdleSeconds);
         var outages = CountBrokenUrls(visits, now);
         CountLosses(visits, servesOtherPages, now);
-        if (Probed == ProbeEvent.Recovered || now - _lastFailureAt > _idleLimit)
+        var isIdle = now - _lastFailureAt > _idleLimit;
+        if (Probed == ProbeEvent.Recovered || isIdle)
             Clear();
+
+        // A neighbour's recovery only suspends the losses until the next one, so that a quiet site need not prove its outage again.
+        _isSuspended = isIdle || (_isSuspended && visits.LostVisits == 0);
+        if (Probed == ProbeEvent.Recovered || now - _lastFailureAt > MaxIdleSeconds)
+            _lost = default;
 
         // Stray failures and a page that was broken already must not date an outage back.
         var lost = wasDown || _hasBrokenPath || _clock.IsRunning ? visits.LostVisits : 0;
         _clock.Add(visits, outages + lost + (_hasNeverWorked ? visits.FailedVisits : 0), Probe, Probed, wasDown, now);
-        var hasLostAll = _lost.Count >= MinLosses && _lost.Seconds >= MinSeconds && !(now < _awaitedUntil);
+        var hasLostAll = !_isSuspended && _lost.Count >= MinLosses && _lost.Seconds >= MinSeconds && !(now < _awaitedUntil);
         _outage = FindOutage(hasLostAll && _hasBrokenPath, now, delay, origin);
         HasRecovered = wasDown && _outage is null && visits.GoodVisits > 0;
 
@@ -105,7 +111,8 @@ internal sealed class BackendStatus(ExchangeCounters first, BackendSettings back
         _window.Add(visits.Visits, errors + visits.HungVisits, backend.FailingPercent, now);
         if (wasDown && _outage is null && visits.FailedVisits == 0)
             _window.Dismiss();
-        var failsLikeProbe = Probe.Series.Failure is not null && _lost is { Count: > MinLosses / 2, Seconds: >= DefaultDelay };
+        var failsLikeProbe = !_isSuspended && Probe.Series.Failure is not null
+            && _lost is { Count: > MinLosses / 2, Seconds: >= DefaultDelay };
         Warning = FindWarning(failsLikeProbe || (hasLostAll && !_hasBrokenPath));
     }
 
@@ -160,7 +167,7 @@ internal sealed class BackendStatus(ExchangeCounters first, BackendSettings back
 
     private void Clear()
     {
-        _lost = _failed = _broken = _gone = default;
+        _failed = _broken = _gone = default;
         _excess = 0;
         _isMostlyBroken = _hasNeverWorked = false;
     }

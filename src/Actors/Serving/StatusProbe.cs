@@ -26,6 +26,9 @@ internal sealed class StatusProbe(ExchangeCounters first, bool resemblesVisit, b
     private bool _hasHomeResponse = first.HomeResponses > 0;
     private bool _isRefuted, _wasLastPageSlow;
 
+    // Unlike the trouble, a wait for a page outlasts a passed probe and a crawler's errors.
+    private long? _waitingSince;
+
     // The last probe got its response while visitors waited, as long polls do.
     private bool _waitsByDesign;
 
@@ -77,10 +80,11 @@ internal sealed class StatusProbe(ExchangeCounters first, bool resemblesVisit, b
         var isDue = (awaitsRecovery || isUndecided || seeksPage || _trouble.LastAt > Series.StartedAt)
             && (isFirst || now - _lastPageAt >= SecondsBeforeProbe)
             && Series.MayStart(now, IsReliable || (MayHang && !IsDown) ? ProbeSeries.ShortPause : backOff);
+        var waitsUnusually = MayHang && (_trouble.HasImpatientVisitor || !_wasLastPageSlow);
         return !isDue ? null : new(Series, backend, [])
         {
-            IsUrgent = Series.Failure is null && (_trouble.HasBrokenPath || MayHang),
-            SharesTimeout = MayHang && (_trouble.HasImpatientVisitor || !_wasLastPageSlow),
+            IsUrgent = Series.Failure is null && (_trouble.HasBrokenPath || waitsUnusually),
+            SharesTimeout = waitsUnusually,
             HasLostHomePage = IsReliable && _trouble.HomeFailures > 1 && _trouble.Regressions.Seconds >= RefutedSeconds,
             SeeksPage = seeksPage,
         };
@@ -121,11 +125,12 @@ internal sealed class StatusProbe(ExchangeCounters first, bool resemblesVisit, b
             _isRefuted |= Series is { Failure: not null, HasTimedOut: false } && !endsOutage;
             _hasHomePage &= !Series.LacksPage;
             _lastPageAt = now;
-            _wasLastPageSlow = _trouble.Overdue > 0;
+            _wasLastPageSlow = now - _waitingSince > ProbeRun.TimeoutSeconds;
             _trouble = default;
             Series.Dismiss();
         }
 
+        _waitingSince = visits.WaitingVisits == 0 || HasServedPage ? null : _waitingSince ?? now;
         _hasHomePage |= resemblesVisit && visits.HomeResponses > 0;
         _hasHomeResponse |= visits.HomeResponses > 0;
         _hasPassed |= _hasHomePage;
