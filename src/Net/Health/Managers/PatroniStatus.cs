@@ -35,6 +35,7 @@ internal sealed record PatroniStatus(string? State, ReplicationState? Replicatio
         {
             Position = ReadPosition(status, "replayed_location"),
             LagSeconds = EstimateLag(status, now),
+            HidesLag = Read(status, "xlog") is null,
         },
         _ => null,
     };

@@ -35,6 +35,20 @@ public sealed class PatroniProbeTests
         Assert.Equal((code, opinion), (result.Code, result.Manager));
     }
 
+    [Theory]
+    [InlineData(Lagging, true)]
+    [InlineData("""{"state": "running", "role": "replica"}""", false)]
+    public async Task Default_limit_marks_a_replica_only_if_its_reply_shows_the_lag(string body, bool isLagging)
+    {
+        using var api = Api("/replica", 200, body);
+        using var database = ScriptedServer.SendingAndStayingOpen("");
+        var settings = Settings(DatabaseRole.Replica, new PatroniSettings(api.Port, null));
+
+        var result = await database.ProbeAsync(settings with { Role = settings.Role! with { IsLagAdvisory = true } });
+
+        Assert.Equal((ProbeCode.L7OK, isLagging), (result.Code, result.IsLagging));
+    }
+
     [Fact]
     public async Task Confirmed_primary_fails_if_its_port_is_unreachable()
     {
