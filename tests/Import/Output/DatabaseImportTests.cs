@@ -32,7 +32,9 @@ public sealed class DatabaseImportTests
         var backends = import.AssertValid().Backends;
         Assert.True(import.Text.Split('\n').Length <= original.Split('\n').Length, import.Text);
         Assert.All(["8008", "10.0.10.22"], text => Assert.Equal(2, import.Text.Split(text).Length));
-        Assert.Equal(paths.Select(path => $"http GET {path}"), backends.Select(backend => $"{backend.Check!.Probe}"));
+        var probes = backends.Select(backend => Assert.IsType<HttpProbeSettings>(backend.Check!.Probe)).ToList();
+        Assert.Equal(paths, probes.Select(probe => probe.Uri.Text));
+        Assert.All(probes, probe => Assert.Equal(("GET", null), (probe.Method, probe.Tls)));
         Assert.All(backends, each => Assert.Equal((8008, PatroniState), (each.Check!.Port, each.Check.Probe.StandbyText)));
         Assert.All(backends, each => Assert.Equal(["pg1", "pg2", "pg3"], each.Servers.Select(server => server.Name)));
         Assert.Equal(2, import.Warnings.Count(warning => warning.Contains("may-be-empty = on", StringComparison.Ordinal)));
