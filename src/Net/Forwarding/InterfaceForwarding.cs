@@ -49,7 +49,7 @@ internal sealed partial class InterfaceForwarding(Nft nft)
     }
 
     /// <summary>
-    /// Takes over the interfaces that release 0.12 has left on. It deleted its record as soon as it had forwarded a stranger's packet, so
+    /// Takes over the interfaces that release 0.12 has left on. It deleted its record once it had forwarded any other traffic, so
     /// the only trace is that every interface forwards, although neither <c>ip_forward</c> nor the default for new interfaces is set.
     /// </summary>
     public void AdoptUnrecorded()

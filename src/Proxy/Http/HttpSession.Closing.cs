@@ -19,7 +19,7 @@ internal partial class HttpSession
 
     private const long IdleGraceMilliseconds = 500;
 
-    // The idle timeout of a site's clients during a drain. An active client sends a request earlier, and is told to close in the response.
+    // The idle timeout of a site's clients during a drain. An active client sends a request earlier, whose response announces the close.
     private const long DrainIdleMilliseconds = 4500;
 
     private const long MaxStreamSilenceMilliseconds = 1000;
