@@ -19,7 +19,9 @@ internal sealed class PaletteActor : CommandHandlerActor
     public PaletteActor(CommandPalette palette, PbmCommand[] commands, ManagedNode node, PbmLevel level, WorkerDetector? workers)
         : base(palette)
     {
-        (_node, _level, _workers) = (node, level, workers);
+        _node = node;
+        _level = level;
+        _workers = workers;
         Receive<ClientEndpoints>(client => _client = client);
         foreach (var command in commands)
             Process(command.Name, request => Run(command, request));
