@@ -105,22 +105,57 @@ internal sealed class ChangesSince012(ConfigResult read) : ReleaseChanges("0.12"
             Backends(backend => backend.Http.Cache is not null),
             "a response to a cookie or key is now stored only with public, s-maxage or Vary; see cache.ignore-cookies and ignore-headers"),
         new(
+            Backends(backend => backend.Http.Cache?.IgnoredCookies.Contains("_ga") == true),
+            "cache.ignore-cookies now defaults to analytics cookies such as _ga; if a page depends on one, write ignore-cookies = []"),
+        new(
+            Backends(backend => backend.Http.Cache?.StaleIfDown > TimeSpan.Zero),
+            "a page with a lifetime of 0 is no longer served in an outage, unless the server sends stale-if-error"),
+        new(
+            Backends(backend => backend.Http.Cache is not null && backend.Http.Route?.Headers.Any(ForbidsCaching) == true),
+            "private or no-store in headers now bypasses the cache; to change only what browsers see, use response-rules"),
+        new(
             Sites(HasGuardedRewrite),
             "the guards of a path now also apply after a rewrite or strip-prefix that leads to it"),
         new(
-            Backends(backend => backend.Site is not null && backend.Http.Rules.Any(GuardsPath)),
-            "a rule that refuses or logs in now covers all spellings of its path and all names of its file, such as /Admin for /admin"),
+            Sites(HasGuardedPath).Concat(Backends(backend => backend.Site is not null && backend.Http.Rules.Any(GuardsPath))),
+            "the guards of a path now cover all its names, such as /Admin, /index.php/admin and /admin.html for /admin"),
+        new(
+            Sites(site => site.Paths.SkipLast(1).Any(path => path.Lifts != GuardKinds.None))
+                .Concat(Frontends(frontend => frontend.Http is { NormalizesPath: true } http && http.Rules.Any(ExemptsPath)))
+                .Concat(Backends(backend => backend.Http.Rules.Any(ExemptsPath))),
+            "an exception or use-backend for /public may now refuse //public, and one for .css no longer opens a site's fallback. "
+                + "Name such paths in a rule, as in path-beg /public/ //public/"),
     ];
 
+    private static bool ForbidsCaching(RouteHeader header) =>
+        header.Name.Equals("Cache-Control", StringComparison.OrdinalIgnoreCase)
+        && header.Value.ToLowerInvariant().Split(',', StringSplitOptions.TrimEntries).Any(word => word is "private" or "no-store");
+
+    private static bool TestsPath(HttpCondition? condition) =>
+        condition?.Leaves.Any(leaf => leaf is HttpCondition.Text { Subject: HttpSubject.Path or HttpSubject.Url }) == true;
+
+    private static bool NegatesPath(HttpCondition? condition) => condition switch
+    {
+        HttpCondition.All all => all.Parts.Any(NegatesPath),
+        HttpCondition.Any any => any.Parts.Any(NegatesPath),
+        HttpCondition.Not not => TestsPath(not.Part),
+        _ => false,
+    };
+
     private static bool GuardsPath(HttpRule rule) =>
-        rule.Action is HttpAction.Deny or HttpAction.BasicAuth or HttpAction.ForwardAuth or HttpAction.Allow
-        && rule.When?.Leaves.Any(leaf => leaf is HttpCondition.Text { Subject: HttpSubject.Path or HttpSubject.Url }) == true;
+        rule.Action is HttpAction.Deny or HttpAction.BasicAuth or HttpAction.ForwardAuth or HttpAction.Allow && TestsPath(rule.When);
+
+    private static bool ExemptsPath(HttpRule rule) =>
+        rule.Action is HttpAction.Allow or HttpAction.UseBackend ? TestsPath(rule.When) : GuardsPath(rule) && NegatesPath(rule.When);
+
+    private static bool HasGuardedPath(SiteSettings site) =>
+        site.Paths.SkipLast(1).Any(path => path.Guards != GuardKinds.None || path.HasRateLimit);
 
     private bool HasGuardedRewrite(SiteSettings site)
     {
         var backends = Services.Backends.Where(backend => backend.Site == site.Name).Select(backend => backend.Http).ToList();
         var rules = backends.SelectMany(backend => backend.Rules).ToList();
-        return (rules.Any(GuardsPath) || site.Paths.SkipLast(1).Any(path => path.Guards != GuardKinds.None || path.HasRateLimit))
+        return (rules.Any(GuardsPath) || HasGuardedPath(site))
             && (rules.Any(rule => rule.Action is HttpAction.SetPath or HttpAction.ReplacePath)
                 || backends.Any(backend => backend.Route is { Target: RouteTarget.Servers, StrippedPrefix: not "" }));
     }

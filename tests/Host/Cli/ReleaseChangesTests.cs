@@ -29,6 +29,40 @@ public sealed class ReleaseChangesTests
     public void Older_release_is_sent_to_the_oldest_supported_one(string release) =>
         Assert.Contains("to 0.12 first", Check(Plain, "--since", release));
 
+    [Theory]
+    [InlineData("cache {}", "ignore-cookies = []", true)]
+    [InlineData("cache.ignore-cookies = []", "ignore-cookies = []", false)]
+    [InlineData("cache {}", "stale-if-error", true)]
+    [InlineData("cache.stale-if-down = 0s", "stale-if-error", false)]
+    [InlineData("cache {}, headers.Cache-Control = \"max-age=0, private\"", "bypasses the cache", true)]
+    [InlineData("cache {}, paths.\"/a\".headers.Cache-Control = no-store", "bypasses the cache", true)]
+    [InlineData("cache {}, headers.Cache-Control = public", "bypasses the cache", false)]
+    [InlineData("paths.\"/admin\".allow = [\"10.0.0.0/8\"]", "/index.php/admin", true)]
+    [InlineData("rules = [\"deny if { path-beg /admin }\"]", "/index.php/admin", true)]
+    [InlineData("allow = [\"10.0.0.0/8\"]", "/index.php/admin", false)]
+    [InlineData("allow = [\"10.0.0.0/8\"], paths.\"/public\".allow = []", "//public", true)]
+    [InlineData("rules = [\"deny unless { path-beg /public/ }\"]", "//public", true)]
+    [InlineData("rules = [\"deny if { path-beg /admin }\"]", "//public", false)]
+    public void Site_is_told_of_the_changes_that_affect_it(string keys, string change, bool isAffected)
+    {
+        var output = Check($"ha.sites.\"a.test\" {{ https = off, to = \"10.9.0.5:80\", {keys} }}", "--since", "0.12");
+
+        Assert.Equal(isAffected, output.Split('\n').Any(line => line.Contains("since 0.12: a.test: ") && line.Contains(change)));
+    }
+
+    [Theory]
+    [InlineData("normalized", true)]
+    [InlineData("raw", false)]
+    public void Frontend_that_routes_by_the_normalized_path_is_told_to_name_other_spellings(string matching, bool isAffected)
+    {
+        var text = $$"""
+            ha.frontends.www { mode = http, bind = "*:80", path-matching = {{matching}}, rules = ["use-backend api if { path-beg /api/ }"] }
+            ha.backends.api.servers = ["10.9.0.5:80"]
+            """;
+
+        Assert.Equal(isAffected, Check(text, "--since", "0.12").Contains("frontend www: an exception or use-backend"));
+    }
+
     private static string Check(string text, params string[] options)
     {
         using var files = new TempFiles();
