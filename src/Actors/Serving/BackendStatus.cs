@@ -110,7 +110,7 @@ internal sealed class BackendStatus(ExchangeCounters first, BackendSettings back
             _status = errors > 0 ? (int)reading.FailedStatus : 0;
         _window.Add(visits.Visits, errors + visits.HungVisits, backend.FailingPercent, now);
         if (wasDown && _outage is null && visits.FailedVisits == 0)
-            _window.Dismiss();
+            _window.Dismiss(now);
         var failsLikeProbe = !_isSuspended && Probe.Series.Failure is not null
             && _lost is { Count: > MinLosses / 2, Seconds: >= DefaultDelay };
         Warning = FindWarning(failsLikeProbe || (hasLostAll && !_hasBrokenPath));

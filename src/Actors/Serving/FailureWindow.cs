@@ -17,6 +17,7 @@ internal sealed class FailureWindow
     private long _failures;
     private long _endsAt;
     private long _lastFailureAt;
+    private long _dismissedAt = -MinSeconds;
     private bool _hasSucceeded;
     private bool _isHigh;
 
@@ -49,9 +50,13 @@ internal sealed class FailureWindow
         IsExceeded = _isHigh && (now < _endsAt || (!_hasSucceeded && _endsAt > 0 && now - _lastFailureAt < MinSeconds));
     }
 
-    /// <summary>Ends the finding until the next failure, because the outage that caused it is over.</summary>
-    public void Dismiss()
+    /// <summary>Ends the finding until the next failure, because its outage is over. A site that keeps going down stays failing.</summary>
+    public void Dismiss(long now)
     {
+        var isRepeated = now - _dismissedAt < MinSeconds;
+        _dismissedAt = now;
+        if (isRepeated)
+            return;
         _endsAt = 0;
         IsExceeded = false;
     }

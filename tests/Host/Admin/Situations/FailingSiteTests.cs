@@ -71,6 +71,38 @@ public sealed class FailingSiteTests
     });
 
     [Fact]
+    public Task Site_whose_pages_fail_in_short_runs_only_warns() => Task.Run(() =>
+    {
+        var node = Create();
+
+        node.Do(_ => node.Respond(500).Run(2, "/ /cart /checkout").Respond(200).Run(1, "/ /cart /checkout"), 60).Was(Warning, 120);
+
+        Assert.Equal("WARNING", Assert.Single(node.Messages).Label);
+    });
+
+    [Theory]
+    [InlineData(4, 2)]
+    [InlineData(10, 5)]
+    [InlineData(10, 20)]
+    public Task Site_that_keeps_going_down_is_not_green_in_between(int down, int up) => Task.Run(() =>
+    {
+        var node = Create();
+
+        node.Do(_ => node.Respond(500).Run(down, "/ /cart /checkout").Respond(200).Run(up, "/ /cart /checkout"), 200 / (down + up));
+
+        Assert.DoesNotContain(Good, node.Levels.TakeLast(90));
+        node.Run(120, "/ /cart").Was(Good, 60).Sent("RESOLVED");
+    });
+
+    [Fact]
+    public Task Probe_that_pages_have_refuted_lets_no_scanner_take_the_site_down() => Task.Run(() =>
+    {
+        var node = Create().Respond(path => path == "/cart" ? 200 : 500).Run(20, "/x", 10).Run(1, "/cart");
+
+        node.Do(_ => node.Run(60, "/x", 30).Run(1, "/cart"), 3).Was(Good, 180);
+    });
+
+    [Fact]
     public Task Change_that_breaks_several_pages_is_rolled_back_although_status_only_warns() => Task.Run(() =>
     {
         var node = Create().Respond(path => path == "/" ? 200 : 500).Run(10, "/ / /cart /checkout");
