@@ -31,11 +31,22 @@ internal static class DatabaseRoles
             var path = $"{service.Backend.Path}.role";
             var isPair = service.Protocol.Check == "mysql" && backend.Servers.Any(server => server.Backup);
             var line = $"{path} = {(isPair ? "single-writer" : "primary")}";
+            if (DescribeMissingAccount(backend.Check?.Probe) is { } account)
+                line += $" and {service.Backend.Path}.check{account}";
             reading.FailUndecided(
                 path, null, $"must be set, because writes to several servers would split the data. Write {line}, or choose:\n{Choices}",
                 service.Backend.Source);
         }
     }
+
+    // A plain check passes if its login is rejected. With a role, that would take every server down.
+    private static string? DescribeMissingAccount(ProbeSettings? probe) => probe switch
+    {
+        PostgresqlProbeSettings { Password: null } or MysqlProbeSettings { Password: null } =>
+            " { user = NAME, password = SECRET } with an account of the database",
+        RedisProbeSettings { Password: null } => ".password if Redis has one",
+        _ => null,
+    };
 
     // A request, a script or a program can ask for the role in its own way.
     private static bool SelectsServers(BackendSettings backend, ServerSettings server) =>

@@ -85,6 +85,19 @@ public sealed class ServiceEntryTests
     }
 
     [Theory]
+    [InlineData("protocol = postgresql", "primary and ha.services.x.check { user = NAME, password = SECRET }")]
+    [InlineData("protocol = mysql, check.user = monitor", "primary and ha.services.x.check { user = NAME, password = SECRET }")]
+    [InlineData("protocol = redis", "primary and ha.services.x.check.password if Redis has one, or choose")]
+    [InlineData("protocol = mysql, check { user = monitor, password = p }", "primary, or choose")]
+    [InlineData("protocol = redis, check.password = p", "primary, or choose")]
+    public void Advice_for_a_role_names_the_account_that_the_check_lacks(string keys, string advice)
+    {
+        var error = Assert.Single(TestConfig.Text($"ha.services.x {{ to = [a, b], {keys} }}").Errors);
+
+        Assert.Contains($"Write ha.services.x.role = {advice}", $"{error}");
+    }
+
+    [Theory]
     [InlineData("role = any", "")]
     [InlineData("role = any, check.type = tcp", "")]
     [InlineData("health = \"/primary\"", "")]
