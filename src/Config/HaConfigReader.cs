@@ -313,7 +313,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         ImmutableArray<string> variableWarnings = [.. LiteralVariables.FindWarnings(asWritten)];
         reading.Warnings.UnionWith(variableWarnings);
         reading.Warnings.UnionWith(IgnoredDefaults.FindWarnings(asWritten, services));
-        reading.Warnings.UnionWith(UnguardedNames.FindWarnings(services));
+        UnguardedNames.Check(services, root, reading);
         reading.Warnings.UnionWith(RuleNotes.FindWarnings(services));
         reading.Warnings.UnionWith(AbandonWarnings.Find(asWritten, services));
         reading.Warnings.UnionWith(LoginLimits.FindWarnings(services));

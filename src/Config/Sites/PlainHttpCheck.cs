@@ -65,6 +65,6 @@ internal static class PlainHttpCheck
             return null;
         var byName = UnguardedNames.IndexByName(tls.ClientAuthByName);
         return site.HostNames.Concat(byName.Keys.Where(name => index.Find(name)?.Name == site.Name))
-            .FirstOrDefault(name => (UnguardedNames.Find(byName, name) ?? tls.DefaultClientAuth) is { CaFile: not null, IsRequired: true });
+            .FirstOrDefault(name => UnguardedNames.RequiresCertificate(tls, byName, name));
     }
 }

@@ -1,44 +1,48 @@
 using HaActors.Config.Syntax;
+using HaActors.Config.Tls;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 
 namespace HaActors.Config.Sites;
 
 /// <summary>
-/// Finds the sites that require a client certificate under only some of their names. The others are not closed automatically, because an
+/// Refuses a site that requires a client certificate under only some of its names. The others are not closed automatically, because an
 /// open internal alias may be intended. An entry of <c>client-auth</c> that lists exactly that name states this intention.
 /// </summary>
 internal static class UnguardedNames
 {
-    public static IEnumerable<string> FindWarnings(NodeConfiguration services)
+    public static void Check(NodeConfiguration services, ConfigObject root, ConfigReadContext reading)
     {
-        foreach (var frontend in services.Frontends.Where(each => each.Tls is { ClientAuthByName.IsEmpty: false }))
+        foreach (var frontend in services.Frontends.Where(each => each is { Disabled: false, Tls.ClientAuthByName.IsEmpty: false }))
         {
             var byName = IndexByName(frontend.Tls!.ClientAuthByName);
             foreach (var site in services.Sites.Where(site => site.Frontend == frontend.Name))
             {
-                var guarded = site.HostNames
-                    .Where(name => (Find(byName, name) ?? frontend.Tls.DefaultClientAuth) is { CaFile: not null, IsRequired: true })
-                    .ToList();
+                var guarded = site.HostNames.Where(name => RequiresCertificate(frontend.Tls, byName, name)).ToList();
                 var open = site.HostNames.Except(guarded).Where(name => !byName.ContainsKey(name)).ToList();
                 if (guarded.Count == 0 || open.Count == 0)
                     continue;
                 var auth = Find(byName, guarded[0]);
                 var listed = frontend.Tls.ClientAuthByName.FirstOrDefault(entry => ReferenceEquals(entry.Auth, auth))?.Names;
-                yield return $"site {site.Name} requires a client certificate as {guarded[0]}, but not as {string.Join(", ", open)}. "
-                    + $"In {(listed is null ? "a new" : "its")} entry of ha.frontends.{frontend.Name}.tls.client-auth, "
+                var remedy = $"In {(listed is null ? "a new" : "its")} entry of ha.frontends.{frontend.Name}.tls.client-auth, "
                     + $"write names = [{string.Join(", ", (listed ?? []).Concat(open).Select(HoconText.Quote))}]. "
                     + "To keep a name open, list it in an entry with client-verify = none";
+                var rule = $"requires a client certificate as {guarded[0]}, but not as {string.Join(", ", open)}. "
+                    + (open.TrueForAll(ClientAuthReader.IsServerName) ? remedy : $"Give {guarded[0]} a site of its own");
+                reading.FailUndecided($"ha.sites.{site.Name}", null, rule, root.Find(["ha", "sites", site.Name])?.Source ?? "");
             }
         }
     }
+
+    public static bool RequiresCertificate(TlsBindSettings tls, Dictionary<string, ClientAuthSettings> byName, string name) =>
+        (Find(byName, name) ?? tls.DefaultClientAuth) is { CaFile: not null, IsRequired: true };
 
     public static Dictionary<string, ClientAuthSettings> IndexByName(IEnumerable<NamedClientAuth> entries) =>
         entries.SelectMany(entry => entry.Names, (entry, name) => (Name: name.TrimEnd('.'), entry.Auth))
             .DistinctBy(each => each.Name).ToDictionary();
 
     /// <summary>As in the handshake: the exact name, or else the longest wildcard.</summary>
-    public static ClientAuthSettings? Find(Dictionary<string, ClientAuthSettings> byName, string name)
+    private static ClientAuthSettings? Find(Dictionary<string, ClientAuthSettings> byName, string name)
     {
         var auth = byName.GetValueOrDefault(name);
         for (var dot = name.IndexOf('.'); dot >= 0 && auth is null; dot = name.IndexOf('.', dot + 1))

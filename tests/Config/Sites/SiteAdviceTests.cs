@@ -15,10 +15,29 @@ public sealed class SiteAdviceTests
     [InlineData("staff.names = [a.example.com, b.example.com]", null)]
     [InlineData("staff.names = [\"*.example.com\"]", null)]
     [InlineData("staff.names = [c.example.com]", null)]
-    public void Name_without_the_client_certificate_of_its_site_is_reported(string entries, string? warning)
+    public void Name_without_the_client_certificate_of_its_site_is_refused(string entries, string? rule)
     {
         using var ca = new TestCa();
-        AssertWarning($"ha.frontends.sites-https.tls.client-auth {{ staff.client-ca = \"{ca.CaFile}\", {entries} }}", warning);
+        var text = $"ha.frontends.sites-https.tls.client-auth {{ staff.client-ca = \"{ca.CaFile}\", {entries} }}";
+
+        if (rule is null)
+            AssertWarning(text, null);
+        else
+            Assert.Contains(rule, TestConfig.ReadSingleError(Site + text).Rule);
+    }
+
+    [Fact]
+    public void Running_node_keeps_its_open_alias_until_the_operator_has_decided()
+    {
+        using var ca = new TestCa();
+        using var files = new TempFiles();
+        var entry = $"ha.frontends.sites-https.tls.client-auth.staff {{ client-ca = \"{ca.CaFile}\", names = [a.example.com] }}";
+
+        var read = new HaConfigReader(TestConfig.Machine, "lb1").WithUndecided().ReadFile(files.Write("node.conf", Site + entry), 1);
+
+        Assert.Equal("ha.sites.a.example.com", Assert.Single(read.Undecided).Path);
+        var tls = read.Settings!.Services.Frontends.Single(frontend => frontend.Tls is not null).Tls!;
+        Assert.Equal("a.example.com", Assert.Single(Assert.Single(tls.ClientAuthByName).Names));
     }
 
     [Theory]
