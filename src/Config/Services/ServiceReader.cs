@@ -67,8 +67,9 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
             WarnOfOtherProtocols(protocol, ports);
         if (atServers.Check == "smtp" && IsServerLocal() && !DecidesOnProxyHeader(name))
         {
-            Reading.Warnings.Add($"{block.Path}: the mail server sees this machine's address for every client, and relays all mail if it "
-                + "trusts that address. Set proxy-protocol = on, or to off if it does not trust it.");
+            var rule = "must be set, because the mail server sees this machine's address for every client, and relays all mail if it "
+                + $"trusts that address. Write {block.Path}.proxy-protocol = on, or off if it does not trust it";
+            Reading.FailUndecided($"{block.Path}.proxy-protocol", null, rule, block.Source);
         }
 
         var login = new ServiceLogin(block, Reading, Certificate);

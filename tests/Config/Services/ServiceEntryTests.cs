@@ -270,10 +270,20 @@ public sealed class ServiceEntryTests
     }
 
     [Theory]
+    [InlineData("protocol = smtp, to-nodes = 26")]
+    [InlineData("protocol = submission, to = \"127.0.0.1:26\"")]
+    public void Mail_server_on_the_node_needs_a_decision_about_the_PROXY_header(string keys)
+    {
+        var text = $"{SampleBlocks.Base}ha.services.x {{ {keys} }}\n";
+
+        TestConfig.ReadValid($"{text}ha.services.x.proxy-protocol = off");
+        TestConfig.ReadValid($"{text}ha.service-defaults.proxy-protocol = on");
+        Assert.Contains("Write ha.services.x.proxy-protocol = on", TestConfig.ReadSingleError(text).Rule);
+    }
+
+    [Theory]
     [InlineData("sites.\":5432\".to = \"a:80\"", "protocol = postgresql")]
     [InlineData("sites.\":81\".to = \"a:993\"", "protocol = imaps")]
-    [InlineData("services.x { protocol = smtp, to-nodes = 26 }", "relays all mail")]
-    [InlineData("services.x { protocol = submission, to = \"127.0.0.1:26\" }", "relays all mail")]
     [InlineData("services.x { listen = 53, to = a }", "protocol = dns")]
     [InlineData("services.x { protocol = imap, listen = [143, 993], to = a }", "protocol = imaps")]
     [InlineData("services.x { protocol = udp, listen = 69, to = a }", "tftp-single-port")]
@@ -291,10 +301,6 @@ public sealed class ServiceEntryTests
 
         Assert.Equal(warns, TestConfig.Text(string.Join('\n', services)).Warnings.Any(text => text.Contains("icmp_ratelimit = 0")));
     }
-
-    [Fact]
-    public void Explicit_choice_of_the_proxy_protocol_ends_the_warning_about_relaying() =>
-        Read("protocol = smtp, to-nodes = 26, proxy-protocol = off");
 
     [Fact]
     public void File_with_only_a_backend_needs_no_interface() =>
