@@ -125,6 +125,9 @@ internal sealed class ChangesSince012(ConfigResult read) : ReleaseChanges("0.12"
                 .Concat(Backends(backend => backend.Http.Rules.Any(ExemptsPath))),
             "an exception or use-backend for /public may now refuse //public, and one for .css no longer opens a site's fallback. "
                 + "Name such paths in a rule, as in path-beg /public/ //public/"),
+        new(
+            Backends(backend => backend.Http.Folder is { HasListings: true } && backend.Http.Rules.Any(GuardsPath)),
+            "a listing now omits the entries that rules refuse to a stranger"),
     ];
 
     private static bool ForbidsCaching(RouteHeader header) =>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using HaActors.Net.Model;
 
 namespace HaActors.Proxy.Listings;
@@ -7,4 +8,11 @@ namespace HaActors.Proxy.Listings;
 /// <param name="Relative">See <see cref="Net.Folders.FileLookup.Relative"/>.</param>
 /// <param name="Url">The normalized path that the client has requested, with a final slash.</param>
 /// <param name="OwnUrl">The same for the folder itself. It differs after a rewrite.</param>
-internal sealed record ListingKey(SiteSettings? Site, StaticFolder Folder, string Relative, string Url, string OwnUrl);
+internal sealed record ListingKey(SiteSettings? Site, StaticFolder Folder, string Relative, string Url, string OwnUrl)
+{
+    /// <summary>The written rules of the frontend and of the backend.</summary>
+    public (ImmutableArray<HttpRule> Frontend, ImmutableArray<HttpRule> Backend) Rules { get; init; } = ([], []);
+
+    /// <summary>The request's normalized host name if a written rule can refuse requests; otherwise empty.</summary>
+    public string Host { get; init; } = "";
+}

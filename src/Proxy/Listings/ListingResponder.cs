@@ -6,6 +6,7 @@ using HaActors.Proxy.Content;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Folders;
 using HaActors.Proxy.Pipeline;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Proxy.Listings;
 
@@ -29,7 +30,11 @@ internal sealed class ListingResponder(EventLoop loop)
             return FileResponder.RedirectToFolder(request);
         var url = Encoding.Latin1.GetString(request.View().NormalizedPath);
         var own = Encoding.Latin1.GetString([.. request.BackendRules!.StrippedPrefix ?? [], .. folder.OwnPath!]);
-        var key = new ListingKey(request.Site?.Settings, folder.Lookup.Folder, folder.Lookup.Relative!, url, own);
+        var key = new ListingKey(request.Site?.Settings, folder.Lookup.Folder, folder.Lookup.Relative!, url, own)
+        {
+            Rules = (request.Http.WrittenRules, request.BackendRules.WrittenRules),
+            Host = ReadHost(request),
+        };
         var wait = new ListingWait(loop, request, Store, key);
         if (wait.Begin() is { } listing)
             return Respond(request, key, listing);
@@ -41,6 +46,14 @@ internal sealed class ListingResponder(EventLoop loop)
     {
         request.ContentSource = null;
         return Respond(request, wait.Key, wait.Result);
+    }
+
+    private static string ReadHost(RequestContext request)
+    {
+        var traits = request.Http.Rules.Traits | (request.Site?.Traits ?? request.BackendRules!.Rules.Traits);
+        return (traits & RuleTraits.WrittenGuard) != 0 && request.Head.TryGetValue(request.Bytes, "host"u8, out var host)
+            ? Encoding.Latin1.GetString(request.Head.NormalizeHost(host, out var length)[..length])
+            : "";
     }
 
     /// <summary>True if a rewrite has led to a folder whose own entry has <c>listing = off</c>.</summary>

@@ -15,8 +15,7 @@ internal sealed class CompiledRule
     public CompiledRule(HttpRule rule, RuleEnvironment environment)
     {
         (Source, Action) = (rule, rule.Action);
-        IsGuard = rule.Action is HttpAction.Deny or HttpAction.BasicAuth or HttpAction.ForwardAuth or HttpAction.Return { Status: >= 400 }
-            or HttpAction.ReturnFile { Head.Status: >= 400 };
+        IsGuard = Refuses(rule.Action);
         var decidesAccess = IsGuard || rule.Action is HttpAction.Allow or HttpAction.Track or HttpAction.TrackKey;
         if (rule.When is { } when)
         {
@@ -131,6 +130,10 @@ internal sealed class CompiledRule
         else
             Rates!.Add(AddressRanges.ToUInt128(source.AddressBytes), message.Now);
     }
+
+    /// <inheritdoc cref="IsGuard"/>
+    public static bool Refuses(HttpAction action) => action is HttpAction.Deny or HttpAction.BasicAuth or HttpAction.ForwardAuth
+        or HttpAction.Return { Status: >= 400 } or HttpAction.ReturnFile { Head.Status: >= 400 };
 
     /// <summary>Parses the text with placeholders that an action has; empty if it has none.</summary>
     public static TextFormat ParseText(HttpAction action) =>

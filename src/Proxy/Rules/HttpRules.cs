@@ -17,6 +17,9 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
 {
     public RuleSet Rules { get; } = new(RouteRules.ForRequests(settings), environment, seesChanges);
 
+    /// <summary>The request rules without those of a route's keys. All loops share the array.</summary>
+    public ImmutableArray<HttpRule> WrittenRules { get; } = settings.Rules;
+
     public RuleSet ResponseRules { get; } = new(settings.ResponseRules, environment, seesChanges);
 
     /// <summary>The response rules that also apply to the node's own responses; null if there are none.</summary>

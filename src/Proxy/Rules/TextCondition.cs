@@ -85,6 +85,9 @@ internal sealed partial class TextCondition : CompiledCondition
         _ => MatchesHeader(message),
     };
 
+    /// <summary>Compares a normalized text without a message.</summary>
+    public bool Matches(ReadOnlySpan<byte> text) => _normalized.Matches(text) || (_hasNonAsciiValue && MatchesDecodedLetters(text));
+
     private ValueForms CreateForms(HttpCondition.Text test)
     {
         var values = _subject is HttpSubject.QueryParameter or HttpSubject.User or HttpSubject.ClientSubject

@@ -87,7 +87,7 @@ public sealed partial class ListingTests : DownloadTest
     [InlineData("paths.\"/d\".password-file = \"@USERS\"", "/d/", "../ x/ a.sql a.sql.gz b.html")]
     [InlineData("password-file = \"@USERS\", paths.\"/d/x\".password-file = \"\"", "/d/", "../ x/ a.sql a.sql.gz b.html")]
     [InlineData("password-file = \"@USERS\", paths.\"~/$\".password-file = \"\"", "/d/", "../ x/")]
-    [InlineData("rules = [\"deny if { path-end .sql }\"], paths.\"/d/x\".log = off", "/d/", "../ x/ a.sql a.sql.gz b.html")]
+    [InlineData("rules = [\"deny if { path-end .sql }\"], paths.\"/d/x\".log = off", "/d/", "../ x/ b.html")]
     [InlineData("rules = [\"set-path /d/\"], paths { \"/d/x\".respond = 404, \"/e/a.sql\".respond = 404 }", "/e/", "../ b.html")]
     public async Task Entry_with_a_further_access_key_is_omitted(string keys, string target, string expected)
     {
@@ -95,6 +95,45 @@ public sealed partial class ListingTests : DownloadTest
         Start(Listed + keys);
 
         Assert.Equal(expected, string.Join(' ', await ListAsync(target, Alice)));
+    }
+
+    [Theory]
+    [InlineData("rules = ['deny if { path-end .sql }']", "x/ b.iso")]
+    [InlineData("rules = ['deny unless { path-end / .iso }']", "x/ b.iso")]
+    [InlineData("rules = ['allow if { path-end / .iso }', deny]", "x/ b.iso")]
+    [InlineData("rules = ['deny if { path-end .sql } or !{ src 127.0.0.1 }']", "x/ b.iso")]
+    [InlineData("rules = ['deny if { path-beg /d/x } !{ src 192.0.2.1 }']", "A.SQL b.iso")]
+    [InlineData("rules = ['basic-auth @USERS if { path-beg /d/x/ }']", "A.SQL b.iso")]
+    [InlineData("backend.rules = ['return 404 if { path-reg [.]iso$ }']", "x/ A.SQL")]
+    [InlineData("paths.'/d/x'.rules = ['deny unless { src 192.0.2.1 }']", "A.SQL b.iso")]
+    [InlineData("paths.'*.iso'.rules = [deny]", "x/ A.SQL")]
+    [InlineData("rules = ['deny unless { src 127.0.0.1 }', 'basic-auth @USERS if { path-beg /d }']", "x/ A.SQL b.iso")]
+    [InlineData("rules = ['deny unless { src 127.0.0.1 }'], paths.'/d/x'.rules = ['deny 405 unless { method GET }']", "x/ A.SQL b.iso")]
+    [InlineData("rules = ['deny if { path-end .iso } { hdr-sub(User-Agent) bot }']", "x/ A.SQL b.iso")]
+    [InlineData("rules = ['allow if { path-beg /d/ }', 'deny if { path-end .iso }']", "x/ A.SQL b.iso")]
+    [InlineData("paths.'/d/x'.rules = ['track-src all 1s active', 'deny 503 if { src-conns(all) gt 4 }']", "x/ A.SQL b.iso")]
+    public async Task Listing_has_the_entries_that_written_rules_let_a_stranger_get(string keys, string expected)
+    {
+        Create("d/A.SQL", "d/b.iso", "d/x/a");
+        Start(Listed + keys.Replace('\'', '"'));
+
+        var listed = await ListAsync("/d/", Alice);
+
+        Assert.Equal($"../ {expected}", string.Join(' ', listed));
+        foreach (var link in listed[1..])
+            Assert.Equal(200, (await GetAsync($"a.test/d/{link}", Alice)).Status);
+    }
+
+    [Fact]
+    public async Task Rule_of_the_frontend_omits_an_entry_only_for_its_host()
+    {
+        Create("a.sql", "b.iso");
+        Configure(
+            $"\"a.test\" {{ root = \"{Root}\", listing = on, aliases = [b.test] }}",
+            "ha.frontends.sites-http.rules = [\"deny if { host a.test } { path-end .sql }\"]");
+
+        Assert.Equal(["b.iso"], await ListAsync("/"));
+        Assert.Equal(["a.sql", "b.iso"], LinksOf(await GetAsync("b.test/")));
     }
 
     [Fact]
