@@ -29,7 +29,7 @@ internal static class UnguardedNames
                     + "To keep a name open, list it in an entry with client-verify = none";
                 var rule = $"requires a client certificate as {guarded[0]}, but not as {string.Join(", ", open)}. "
                     + (open.TrueForAll(ClientAuthReader.IsServerName) ? remedy : $"Give {guarded[0]} a site of its own");
-                reading.FailUndecided($"ha.sites.{site.Name}", null, rule, root.Find(["ha", "sites", site.Name])?.Source ?? "");
+                reading.FailUndecided($"ha.sites.{site.Name}", null, rule, root.Find(["ha", "frontends", frontend.Name])?.Source ?? "");
             }
         }
     }

@@ -36,6 +36,7 @@ public sealed class SiteAdviceTests
         var read = new HaConfigReader(TestConfig.Machine, "lb1").WithUndecided().ReadFile(files.Write("node.conf", Site + entry), 1);
 
         Assert.Equal("ha.sites.a.example.com", Assert.Single(read.Undecided).Path);
+        Assert.Contains("node.conf:", read.Undecided[0].Source);
         var tls = read.Settings!.Services.Frontends.Single(frontend => frontend.Tls is not null).Tls!;
         Assert.Equal("a.example.com", Assert.Single(Assert.Single(tls.ClientAuthByName).Names));
     }
