@@ -43,7 +43,7 @@ internal sealed class BackendStatus(ExchangeCounters first, BackendSettings back
     private Streak _broken;
     private long _excess, _failedPaths;
     private bool _isMostlyBroken;
-    private long _succeededAt, _brokenAt = -MaxGapSeconds, _mixedAt = -MaxGapSeconds;
+    private long _succeededAt, _pageAt, _brokenAt = -MaxGapSeconds, _mixedAt = -MaxGapSeconds;
     private long _lastFailureAt, _otherPageAt = -ShortIdleSeconds;
     private int _idleLimit = MaxIdleSeconds, _status;
 
@@ -127,6 +127,7 @@ internal sealed class BackendStatus(ExchangeCounters first, BackendSettings back
         _urls.Add(_urlCounts);
 
         _succeededAt = successes > 0 ? now : _succeededAt;
+        _pageAt = visits.GoodPages > 0 ? now : _pageAt;
         _mixedAt = outages > 0 && _succeededAt >= _brokenAt && now - _brokenAt < MaxGapSeconds && _window.IsExceeded ? now : _mixedAt;
         _brokenAt = outages > 0 ? now : _brokenAt;
         var pages = visits.GoodPages == 0 && Probe.HasServedPage ? visits.GoodVisits : visits.GoodPages;
@@ -179,7 +180,8 @@ internal sealed class BackendStatus(ExchangeCounters first, BackendSettings back
         var isCurrent = isConfirmed || now - _clock.LastFailureAt < Math.Clamp(delay / 6, MinBriefSeconds, MaxBriefSeconds);
         if (!Probe.IsDown && !Probe.Hangs && !_hasNeverWorked && !(isCurrent && (hasLostAll || _isMostlyBroken)))
             return null;
-        return new(100, Probe.Series.LacksPage ? ProbeSeries.NotFound : (int)_previous.FailedStatus)
+        var servesSome = _pageAt > _broken.FirstAt && !Probe.IsDown && !Probe.Hangs && !_hasNeverWorked && !hasLostAll;
+        return new(servesSome ? _window.Percent : 100, Probe.Series.LacksPage ? ProbeSeries.NotFound : (int)_previous.FailedStatus)
         {
             IsBrief = !isConfirmed,
             LeadSeconds = _outage?.LeadSeconds ?? (int)(now - (_clock.Start ?? now)),

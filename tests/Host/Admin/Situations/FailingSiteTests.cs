@@ -95,6 +95,17 @@ public sealed class FailingSiteTests
     });
 
     [Fact]
+    public Task Outage_beside_a_page_that_works_names_its_real_share() => Task.Run(() =>
+    {
+        var node = Create().Respond(path => path == "/" ? 200 : 500);
+
+        node.Do(_ => node.Run(2, "/cart /checkout").Run(1, "/ /cart /checkout"), 40).Was(Bad, 90);
+
+        Assert.Contains("86% got status 500", node.Status.Findings[0].Text);
+        Assert.Equal(EntryState.Partial, node.Status.Entries[0].State);
+    });
+
+    [Fact]
     public Task Probe_that_pages_have_refuted_lets_no_scanner_take_the_site_down() => Task.Run(() =>
     {
         var node = Create().Respond(path => path == "/cart" ? 200 : 500).Run(20, "/x", 10).Run(1, "/cart");
