@@ -32,6 +32,15 @@ internal sealed class ChangesSince012(ConfigResult read) : ReleaseChanges("0.12"
 
     private Change[] ListImportChanges() =>
     [
+        new(Frontends(frontend => frontend is { AcceptProxy: true, ProxySenders: null, ConnectionRules.IsEmpty: false }),
+            "earlier imports made a guard test the address in the PROXY header, which any client can forge. Once all nodes run 0.13, "
+            + "import again, or list the senders in accept-proxy-from"),
+        new(
+            Settings.Admin.Http is { Aliases.IsEmpty: false, Logins.IsEmpty: true, Viewers.IsEmpty: true } pages
+                && !IPAddress.IsLoopback(pages.Endpoint.Address)
+                ? ["ha.admin.http.aliases"]
+                : [],
+            "earlier imports opened all status pages, not only these paths. Once all nodes run 0.13, import again, or add a login"),
         new(Frontends(frontend => frontend.Http is { NormalizesHost: false }),
             "HTTP/2 and absolute URIs lose a default port in their host. A rule that names HOST:80 or HOST:443 must also name HOST"),
     ];

@@ -63,6 +63,29 @@ public sealed class ReleaseChangesTests
         Assert.Equal(isAffected, Check(text, "--since", "0.12").Contains("frontend www: an exception or use-backend"));
     }
 
+    [Theory]
+    [InlineData("mode = http, accept-proxy = true", true)]
+    [InlineData("accept-proxy = true", true)]
+    [InlineData("accept-proxy = true, accept-proxy-from = [10.9.0.2]", false)]
+    [InlineData("accept-proxy = false", false)]
+    public void Guard_that_trusts_any_proxy_header_is_named(string keys, bool isNamed)
+    {
+        var frontend = $$"""
+            ha.frontends.edge { bind = "*:81", backend = edge, connection-rules = ["reject unless { src 10.9.0.2 }"], {{keys}} }
+            ha.backends.edge.servers.s1.address = "10.9.0.5:80"
+            """;
+
+        Assert.Equal(isNamed, Check(Plain + frontend, "--since", "0.12").Contains("frontend edge: earlier imports"));
+    }
+
+    [Theory]
+    [InlineData("""bind = "*:8404", aliases = ["/secret"]""", true)]
+    [InlineData("""bind = "*:8404", aliases = ["/secret"], viewers = ["guest:secret"]""", false)]
+    [InlineData("""bind = "127.0.0.1:8404", aliases = ["/secret"]""", false)]
+    [InlineData("""bind = "*:8404", aliases = []""", false)]
+    public void Open_status_pages_of_an_earlier_import_are_named(string keys, bool isNamed) =>
+        Assert.Equal(isNamed, Check($"{Plain}ha.admin.http {{ {keys} }}", "--since", "0.12").Contains("aliases: earlier imports"));
+
     private static string Check(string text, params string[] options)
     {
         using var files = new TempFiles();
