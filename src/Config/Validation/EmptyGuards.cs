@@ -12,6 +12,15 @@ internal sealed class EmptyGuards(ConfigReadContext reading)
 
     private static readonly string[] SiteGuards = [Allow, "password-file", "forward-auth"];
 
+    /// <summary>Checks a revision's text. Its stored values lack the keys whose optional variable was unset.</summary>
+    public static IEnumerable<string> FindWarnings(ConfigText text)
+    {
+        var context = new ConfigReadContext();
+        if (ConfigTree.Parse(text, []) is { } root)
+            new EmptyGuards(context).Validate(root);
+        return context.Undecided.Select(guard => $"{guard}");
+    }
+
     /// <param name="root">The configuration as written.</param>
     public void Validate(ConfigObject root)
     {

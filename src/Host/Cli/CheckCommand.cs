@@ -1,6 +1,7 @@
 using HaActors.Config;
 using HaActors.Config.Nodes;
 using HaActors.Config.Syntax;
+using HaActors.Config.Validation;
 using HaActors.Config.Values;
 using HaActors.Host.Common;
 using HaActors.Host.Preflight;
@@ -60,8 +61,8 @@ internal static class CheckCommand
             errors.WriteLine($"note: checked with cluster revision {revision} from {stateFolder}; only local keys are read from {file}");
             if (!ValidateChangedFiles(loader.StoreOf(settings.Cluster.Name)!, result, reader, errors))
                 return ExitStatus.BadConfiguration;
-            foreach (var dropped in FindDroppedDefaults(loader.StoreOf(settings.Cluster.Name)!, result.Overlay))
-                errors.WriteLine($"note: {dropped}");
+            foreach (var warning in FindTextWarnings(loader.StoreOf(settings.Cluster.Name)!, result.Overlay))
+                errors.WriteLine($"note: {warning}");
         }
 
         if (loader.FindIgnoredEdits(result).Message is { } ignored)
@@ -140,10 +141,14 @@ internal static class CheckCommand
         return faults.Count == 0;
     }
 
-    private static IEnumerable<string> FindDroppedDefaults(RevisionStore store, ConfigOverlay overlay) =>
-        store.ReadBundle(store.History.Head.Bundle)?.Text is { } text
-            ? DroppedDefaults.FindWarnings(ConfigLoader.FromText($"revision {store.History.Head.Number}", text), overlay.Written)
-            : [];
+    private static IEnumerable<string> FindTextWarnings(RevisionStore store, ConfigOverlay overlay)
+    {
+        if (store.ReadBundle(store.History.Head.Bundle) is not { Text: not null } bundle)
+            return [];
+        var text = ConfigLoader.FromText($"revision {store.History.Head.Number}", bundle.Text);
+        var warnings = DroppedDefaults.FindWarnings(text, overlay.Written);
+        return bundle.Variables is null ? warnings : warnings.Concat(EmptyGuards.FindWarnings(text.WithVariables(bundle.Variables)));
+    }
 
     private static void ReportChanges(ConfigResult result, string? since, TextWriter errors)
     {

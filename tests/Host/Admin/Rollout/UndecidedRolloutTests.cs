@@ -1,6 +1,8 @@
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
+using HaActors.Host.Cli;
 using HaActors.Host.Revisions;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.Rollout;
 
@@ -64,6 +66,20 @@ public sealed class UndecidedRolloutTests : IAsyncLifetime, IDisposable
         Assert.True((await H1.Coordinator.RollBackAsync(0, _cluster.Options)).Ok);
 
         Assert.Equal([1, 1], Counts);
+    }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("ha.service-defaults.allow = [127.0.0.1]", false)]
+    public async Task Check_names_a_guard_that_an_unset_variable_has_removed_from_the_revision(string defaults, bool isNamed)
+    {
+        Assert.True((await EditAsync(2, Service + "ha.services.db.allow = ${?HA_UNSET}\n" + defaults)).Ok);
+        using var errors = new StringWriter();
+
+        var status = CheckCommand.Run(H1.OwnFile, TestConfig.Machine, TextWriter.Null, errors, H1.StateFolder);
+
+        Assert.Equal(0, status);
+        Assert.Equal(isNamed, $"{errors}".Contains("ha.services.db.allow: is empty because its variable is not set"));
     }
 
     private Task<CommandResult> EditAsync(int weight, string more)
