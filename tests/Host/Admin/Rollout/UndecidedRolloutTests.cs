@@ -73,13 +73,15 @@ public sealed class UndecidedRolloutTests : IAsyncLifetime, IDisposable
     [InlineData("ha.service-defaults.allow = [127.0.0.1]", false)]
     public async Task Check_names_a_guard_that_an_unset_variable_has_removed_from_the_revision(string defaults, bool isNamed)
     {
-        Assert.True((await EditAsync(2, Service + "ha.services.db.allow = ${?HA_UNSET}\n" + defaults)).Ok);
+        var text = Service + "ha.services.db.allow = ${?HA_UNSET}\n" + defaults;
+        Assert.True((await EditAsync(2, text)).Ok);
         using var errors = new StringWriter();
 
         var status = CheckCommand.Run(H1.OwnFile, TestConfig.Machine, TextWriter.Null, errors, H1.StateFolder);
 
         Assert.Equal(0, status);
         Assert.Equal(isNamed, $"{errors}".Contains("ha.services.db.allow: is empty because its variable is not set"));
+        Assert.Equal(isNamed, await Record.ExceptionAsync(() => EditAsync(3, text)) is RevisionException);
     }
 
     private Task<CommandResult> EditAsync(int weight, string more)
