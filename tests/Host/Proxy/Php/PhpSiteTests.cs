@@ -162,7 +162,7 @@ public sealed class PhpSiteTests : PhpTest
         Write(PrintScript, "index.php");
         await StartAsync();
         await ExpectAsync("/ = ran /index.php|");
-        StopPrograms();
+        await StopFpmAsync();
 
         await Task.WhenAll(ExpectAsync("/ = ran /index.php|"), StartFpmAsync());
     }

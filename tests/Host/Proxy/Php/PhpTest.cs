@@ -52,13 +52,14 @@ public abstract class PhpTest : SiteProxyTest, IDisposable
     private protected async Task LaunchAsync(IPEndPoint endpoint, string program, params string[] arguments)
     {
         _programs.Add(Process.Start(program, arguments));
-        await Poll.UntilAsync(IsListeningAsync, $"{program} listens");
+        await Poll.UntilAsync(() => IsListeningAsync(endpoint), $"{program} listens");
+    }
 
-        async Task<bool> IsListeningAsync()
-        {
-            using var client = new TcpClient();
-            return await Record.ExceptionAsync(() => client.ConnectAsync(endpoint)) is null;
-        }
+    /// <summary>Also waits for the pool's process, which holds the socket and may outlast its master.</summary>
+    private protected Task StopFpmAsync()
+    {
+        StopPrograms();
+        return Poll.UntilAsync(async () => !await IsListeningAsync(Fpm), "PHP-FPM has closed its socket");
     }
 
     private protected void StopPrograms()
@@ -105,5 +106,11 @@ public abstract class PhpTest : SiteProxyTest, IDisposable
         _programs.Add(process);
         var texts = Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
         return string.Concat(await texts.WaitAsync(Timeout));
+    }
+
+    private static async Task<bool> IsListeningAsync(IPEndPoint endpoint)
+    {
+        using var client = new TcpClient();
+        return await Record.ExceptionAsync(() => client.ConnectAsync(endpoint)) is null;
     }
 }
