@@ -75,8 +75,8 @@ public sealed class PrivateHttpsTests(ITestOutputHelper log)
     // Only the first machine has the variable.
     private static string[] CommandOn(string host) =>
     [
-        "sh", "-c", $"mount --bind {Disk}-{host} {Disk} && exec env STATE_DIRECTORY={Disk}/state \"$@\"", "sh",
-        host == "a" ? "DOMAIN=app.internal" : "DOMAIN=", Programs.Find("haactors"),
+        "sh", "-c", $"mount --bind {Disk}-{host} {Disk} && exec env \"$@\"", "sh",
+        host == "a" ? "DOMAIN=app.internal" : "--unset=DOMAIN", $"STATE_DIRECTORY={Disk}/state", Programs.Find("haactors"),
     ];
 
     private static Process Start(string host) =>

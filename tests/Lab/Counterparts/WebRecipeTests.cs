@@ -68,11 +68,11 @@ public sealed class WebRecipeTests
             """);
         Start(site, "gitea.example.com", ReadSite("gitea.example.com"));
 
-        // Above 1 MB, git sends the pack in chunks.
+        // Above 1 MB, git sends the pack in chunks. Over HTTP/2, Debian 12's git repeats data if its socket is full, also to nginx.
         Run("client", """
             git init -q -b main work; head -c 5000000 /dev/urandom >work/data; git -C work add data
             git -C work -c user.name=Ann -c user.email=ann@example.com commit -qm first
-            git -C work push -q https://ann:secret-123@gitea.example.com/ann/work.git main
+            git -C work -c http.version=HTTP/1.1 push -q https://ann:secret-123@gitea.example.com/ann/work.git main
             git clone -q -b main https://ann:secret-123@gitea.example.com/ann/work.git copy; cmp work/data copy/data
             curl -fsS -H 'X-Real-IP: 192.0.2.7' -H 'X-Forwarded-For: 192.0.2.7' https://gitea.example.com/explore/repos
             """);

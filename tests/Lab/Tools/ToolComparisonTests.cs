@@ -181,7 +181,8 @@ public sealed class ToolComparisonTests
     /// <summary>Debian's collectd has no plugin for HAProxy, so its plugin curl reads the CSV.</summary>
     private static string RunCollectd(Twin twin)
     {
-        var data = TwinProxies.PathOf($"{twin.Name}-collectd");
+        // A new folder, so that each run returns its own first value.
+        var data = TwinProxies.PathOf($"collectd-{Guid.NewGuid():N}");
         var config = TwinProxies.Write("collectd.conf", $$"""
             Hostname "lb"
             BaseDir "{{TwinProxies.PathOf("")}}"
