@@ -18,6 +18,7 @@ public sealed class LivePageTests
         LabSite.Configure($"ha.admin.http.auth = [\"{Login}\"]", site.Lab.GetNode("h1"));
         site.Lab.GetNode("h1").Login = Login;
         LabSite.AppendSharedConfig($$"""
+            ha.node.local-keys = ["ha.admin.http.auth"]
             ha.frontends.shop { bind = "*:8088", mode = http, rules = ["use-backend cart if { host shop.example.com }"] }
             ha.backends.cart { retries = 0, servers.c1.address = "{{CartServer}}" }
             """);
