@@ -136,7 +136,7 @@ internal sealed class ChangesSince012(ConfigResult read) : ReleaseChanges("0.12"
                 + "Name such paths in a rule, as in path-beg /public/ //public/"),
         new(
             Backends(backend => backend.Http.Folder is { HasListings: true } && backend.Http.Rules.Any(GuardsPath)),
-            "a listing now omits the entries that rules refuse to a stranger"),
+            "a listing now omits the entries that rules refuse to an unknown client"),
     ];
 
     private static bool ForbidsCaching(RouteHeader header) =>

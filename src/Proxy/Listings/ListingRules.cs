@@ -6,7 +6,7 @@ using HaActors.Proxy.Rules;
 namespace HaActors.Proxy.Listings;
 
 /// <summary>
-/// Finds the entries that written rules refuse to a stranger: a client in no listed network and within all rates, which sends a GET
+/// Finds the entries that written rules refuse to an unknown client: one in no listed network and within all rates, which sends a GET
 /// without further headers. A refusal that applies to the folder too does not count, because the page's visitors have passed it.
 /// Used by one disk thread.
 /// </summary>

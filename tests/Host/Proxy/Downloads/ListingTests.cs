@@ -112,7 +112,7 @@ public sealed partial class ListingTests : DownloadTest
     [InlineData("rules = ['deny if { path-end .iso } { hdr-sub(User-Agent) bot }']", "x/ A.SQL b.iso")]
     [InlineData("rules = ['allow if { path-beg /d/ }', 'deny if { path-end .iso }']", "x/ A.SQL b.iso")]
     [InlineData("paths.'/d/x'.rules = ['track-src all 1s active', 'deny 503 if { src-conns(all) gt 4 }']", "x/ A.SQL b.iso")]
-    public async Task Listing_has_the_entries_that_written_rules_let_a_stranger_get(string keys, string expected)
+    public async Task Listing_has_the_entries_that_written_rules_let_an_unknown_client_get(string keys, string expected)
     {
         Create("d/A.SQL", "d/b.iso", "d/x/a");
         Start(Listed + keys.Replace('\'', '"'));
