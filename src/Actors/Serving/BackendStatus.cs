@@ -181,7 +181,8 @@ internal sealed class BackendStatus(ExchangeCounters first, BackendSettings back
         if (!Probe.IsDown && !Probe.Hangs && !_hasNeverWorked && !(isCurrent && (hasLostAll || _isMostlyBroken)))
             return null;
         var servesSome = _pageAt > _broken.FirstAt && !Probe.IsDown && !Probe.Hangs && !_hasNeverWorked && !hasLostAll;
-        return new(servesSome ? _window.Percent : 100, Probe.Series.LacksPage ? ProbeSeries.NotFound : (int)_previous.FailedStatus)
+        var status = Probe.Series.LacksPage ? ProbeSeries.NotFound : (int)_previous.FailedStatus;
+        return new(servesSome ? _window.Percent : 100, status)
         {
             IsBrief = !isConfirmed,
             LeadSeconds = _outage?.LeadSeconds ?? (int)(now - (_clock.Start ?? now)),
