@@ -23,6 +23,7 @@ public sealed class DatabaseVipTests : IDisposable
         var database = Connect(site, owner, DatabasePort);
         AwaitSlowTakeover(site, successor);
         var transitions = CountTakeovers(successor);
+        AssertIsOpen(database);
 
         var socket = UpgradeSite.PathOf($"{owner.Name}.pbm");
         string[] upgrade = ["netns", "exec", LabNetwork.NamespaceOf(owner.Name), Programs.Find("haactors"), "upgrade", "--socket", socket];

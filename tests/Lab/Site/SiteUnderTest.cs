@@ -56,10 +56,15 @@ internal sealed class SiteUnderTest : IDisposable
             node.Start(wrapper);
         Await("one even cluster", () => LabSite.IsOneCluster([.. Lab.Nodes]) && Lab.IsBalanced([.. Lab.Nodes]));
         Await("servers are up", () => Lab.Addresses.All(address => LabSite.Fetch(address) is not null));
-        // Two nodes may briefly hold the address.
+        // Two nodes may briefly hold an address, and the first plan may move it from a node that took it without a plan.
         string? owner = null;
-        Await("one node has the first address", () => (owner = Lab.ReadHolders().GetValueOrDefault(Lab.Addresses[0])) is not null);
+        Await(
+            "the addresses are where the plan puts them",
+            () => (owner = Lab.ReadHolders().GetValueOrDefault(Lab.Addresses[0])) is not null && Lab.Nodes.All(SeesPlannedOwners));
         return (Lab.GetNode(owner!), Lab.Nodes.First(node => node.Name != owner));
+
+        bool SeesPlannedOwners(LabNode node) => node.ShowTable("vip") is [var first, ..] vips
+            && first["owner"] == owner && vips.All(vip => vip["ranking"].Split(' ')[0] == vip["owner"]);
     }
 
     /// <summary>Moves the first address with the admin command and waits until the move is complete.</summary>
