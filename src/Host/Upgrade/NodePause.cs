@@ -53,12 +53,8 @@ internal sealed class NodePause(NodeServices services, GuardianLink guardian, Fu
     public Task<string?> FindRivalAsync() => WaitAsync(DescribeRival, RivalTimeout);
 
     /// <summary>Returns why a pause would harm clients, or null.</summary>
-    public async Task<string?> FindObstacleAsync()
-    {
-        await WaitUntilSettledAsync();
-        return (await GetOutlookAsync()).Obstacle
-            ?? (services.Relay.KeepsConnections ? null : NoRelay);
-    }
+    public async Task<string?> FindObstacleAsync() =>
+        (await WaitUntilSettledAsync()).Obstacle ?? (services.Relay.KeepsConnections ? null : NoRelay);
 
     public async Task<PauseOutlook> GetOutlookAsync()
     {
@@ -73,14 +69,19 @@ internal sealed class NodePause(NodeServices services, GuardianLink guardian, Fu
         }
     }
 
-    public Task WaitUntilSettledAsync() => WaitAsync(outlook => outlook.IsSettled ? null : outlook.Obstacle, JoinTimeout);
+    /// <returns>The outlook that ended the wait. A later one may be unsettled again, and would name no VIP that must stay.</returns>
+    public async Task<PauseOutlook> WaitUntilSettledAsync()
+    {
+        PauseOutlook last = new();
+        await WaitAsync(outlook => (last = outlook).IsSettled ? null : outlook.Obstacle, JoinTimeout);
+        return last;
+    }
 
     /// <summary>Announces the pause and waits until the VIPs have moved. <see cref="EndAsync"/> must follow, also on failure.</summary>
     /// <returns>Null on success, otherwise the reason.</returns>
     public async Task<string?> BeginAsync()
     {
-        await WaitUntilSettledAsync();
-        var planned = await GetOutlookAsync();
+        var planned = await WaitUntilSettledAsync();
         _vips = [.. planned.Movable, .. planned.Stays];
         services.Moves.Stays = planned.Stays.IsEmpty ? null : [.. planned.Stays];
         services.Moves.IsPaused = true;
