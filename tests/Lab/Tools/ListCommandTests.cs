@@ -199,7 +199,7 @@ public sealed partial class ListCommandTests
     }
 
     [SkippableFact]
-    public void Rate_of_a_site_is_cleared_only_by_key_beside_a_limit_of_its_frontend()
+    public void Rate_of_a_site_is_cleared_by_key_or_with_the_whole_table_but_not_by_a_filter()
     {
         using var twins = new TwinProxies();
         twins.Start($"    default_backend one\n{Backends}", """
@@ -210,9 +210,11 @@ public sealed partial class ListCommandTests
         Assert.Equal(("200 up", "429"), (site.Get(2), site.Get(2)));
 
         Assert.DoesNotContain("http_req_rate(3600000)", site.Send("show table sites-http"));
-        site.Send("clear table sites-http");
+        site.Send("clear table sites-http data.http_req_rate gt 0");
         Assert.Equal("429", site.Get(2));
         site.Send("clear table sites-http key 127.0.0.2");
+        Assert.Equal(("200 up", "429"), (site.Get(2), site.Get(2)));
+        site.Send("clear table sites-http");
         Assert.Equal("200 up", site.Get(2));
     }
 
