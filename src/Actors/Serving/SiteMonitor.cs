@@ -16,13 +16,14 @@ internal sealed class SiteMonitor(long? downSince, bool isLooping)
 {
     private const int FailuresToFall = MonitorSeries.FailuresToFall, MaxNames = 3;
 
-    // If the only busy URL of a site is broken, nothing in its visitors' results shows that the rest has failed too.
-    private const int FailuresForTurn = 10;
+    // If the only busy URL of a site is broken, nothing in its visitors' results shows that the rest has failed too. An
+    // occasional bot earns no turn, because each one delays the neighbours.
+    private const int FailuresForTurn = 10, BusySecondsPerFailure = 3;
 
     private readonly VisitorStall _stall = new();
     private readonly RedirectLoopWatch _loop = new(isLooping);
     private Dictionary<string, ExchangeCounters> _counters = [];
-    private long _failuresInARow;   // since the last success of a visitor or the monitor
+    private Streak _failuresInARow;   // since the last success of a visitor or the monitor
 
     // An outage cannot have begun while a server that has left since still worked.
     private long _workingServerLeftAt;
@@ -98,8 +99,11 @@ internal sealed class SiteMonitor(long? downSince, bool isLooping)
         _counters = backends.ToDictionary(backend => backend.Backend, backend => backend.Exchanges);
         var visits = _counters.Select(each => each.Value.Since(before.GetValueOrDefault(each.Key, ExchangeCounters.None))).ToList();
         var failed = visits.Sum(each => Math.Max(each.FailedVisits, each.LostVisits));
-        _failuresInARow = visits.Exists(each => each.GoodVisits > 0) ? 0 : _failuresInARow + failed;
-        var isNew = _failuresInARow >= FailuresForTurn || visits.Exists(each => each.NewFailures > 0);
+        _failuresInARow.Add(failed, now);
+        if (visits.Exists(each => each.GoodVisits > 0))
+            _failuresInARow = default;
+        var isBusy = _failuresInARow.Count >= Math.Max(FailuresForTurn, _failuresInARow.Seconds / BusySecondsPerFailure);
+        var isNew = isBusy || visits.Exists(each => each.NewFailures > 0);
         if (failed > 0)
             Series.ForEach(series => series.OnVisitorFailed(now, isNew));
         _stall.Add(visits, now);
@@ -130,7 +134,7 @@ internal sealed class SiteMonitor(long? downSince, bool isLooping)
             DownSince = null;
             SharesTimeout = false;
             PassedAt = series.PassedAt;
-            _failuresInARow = 0;
+            _failuresInARow = default;
             _stall.OnMonitorPassed(PassedAt!.Value);
         }
 

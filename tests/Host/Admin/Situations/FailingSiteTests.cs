@@ -159,6 +159,14 @@ public sealed class FailingSiteTests
         Assert.InRange(new CrowdedServer(sites, faultAt: 160).Run().FindAlertTime("s50.test")!.Value, 0, 60);
     });
 
+    [Theory]
+    [InlineData(4, "s0.test")]
+    [InlineData(10, "s0.test")]
+    [InlineData(31, "s27.test")]
+    [Trait("Tier", "Full")]
+    public Task Occasional_bot_of_a_neighbour_does_not_take_the_turn_of_a_quiet_site(int seed, string site) =>
+        Task.Run(() => Assert.NotNull(CrowdedServer.Draw(seed, hasMonitors: true).Run().FindAlertTime(site)));
+
     private static ServiceState GetRolloutState(VirtualNode node)
     {
         var service = node.Status.Observations.Service with { FailingVisits = node.Pipeline.Monitor.ListFailingVisits() };
