@@ -116,12 +116,12 @@ sdk() { env "${short_run[@]}" DOTNET_gcConcurrent=0 DOTNET_GCgen0size=4000000 do
 
 need_sdk() {
     local advice="see https://learn.microsoft.com/dotnet/core/install/linux" sdks versions folder
-    command -v dotnet >/dev/null || die "the .NET 10 SDK is missing: $advice"
+    command -v dotnet >/dev/null || die "the .NET 11 SDK is missing: $advice"
     sdks=$(dotnet --list-sdks) || die "$(command -v dotnet) does not run: $advice"
-    # global.json accepts every SDK of 10.0, and no other.
-    folder=$(sed -n 's#^10\.0\.[^ ]* \[\(.*\)/sdk\]$#\1#p' <<<"$sdks" | tail -n 1)
+    # global.json accepts every SDK of 11.0, and no other.
+    folder=$(sed -n 's#^11\.0\.[^ ]* \[\(.*\)/sdk\]$#\1#p' <<<"$sdks" | tail -n 1)
     versions=$(cut -d' ' -f1 <<<"$sdks" | xargs)
-    [ -n "$folder" ] || die "the build needs the .NET 10 SDK, but $(command -v dotnet) has ${versions:+only }${versions:-no SDK}: $advice"
+    [ -n "$folder" ] || die "the build needs the .NET 11 SDK, but $(command -v dotnet) has ${versions:+only }${versions:-no SDK}: $advice"
     # A program does not search PATH for its runtime.
     export DOTNET_ROOT=$folder
 }
@@ -219,10 +219,13 @@ build_earlier() {
     mkdir -p "$artifacts/earlier"
     tree=$(mktemp -d "$artifacts/earlier/tree.XXXXXX")
     git archive "$commit" | tar -x -C "$tree"
+    # This SDK also builds versions that ask for the .NET 10 SDK. Their node brings its own runtime, and pbm rolls forward.
+    cp global.json "$tree"
+    sed -i 's/#^10\\\.0/#^11\\.0/' "$tree/ha"
     # Earlier versions prefer the packages wherever a registry serves them, but were tested only with their stand-ins. They would fail
     # on any advisory that was published since.
     env -u HA_PACKAGES -u HaAkkaVersion HaPackages=embedded HaHocon=embedded HaPetabridge=embedded RunAnalyzers=false NuGetAudit=false \
-        "${@:2}" "$tree/ha" build </dev/null \
+        RollForward=Major "${@:2}" "$tree/ha" build </dev/null \
         || { rm -rf "$tree"; die "commit $earlier could not be built"; }
     mkdir "$folder"
     mv "$tree/artifacts/app" "$tree/artifacts/bin" "$folder"

@@ -6,6 +6,8 @@ using DnsClient;
 using DnsClient.Protocol;
 using HaActors.Net.Model;
 using HaActors.Net.Names;
+using AddressRecord = DnsClient.Protocol.AddressRecord;
+using SrvRecord = DnsClient.Protocol.SrvRecord;
 
 namespace HaActors.Net.Discovery;
 

@@ -6,7 +6,7 @@ namespace HaActors.Lab.Tests.Launch;
 [Trait("Tier", "Gate")]
 public sealed class BuildScriptTests : IDisposable
 {
-    private const string Sdk = "10.0.100 [/home/a b/.dotnet/sdk]";
+    private const string Sdk = "11.0.100 [/home/a b/.dotnet/sdk]";
 
     private readonly string _checkout = Directory.CreateTempSubdirectory("ha-script").FullName;
 
@@ -27,14 +27,14 @@ public sealed class BuildScriptTests : IDisposable
     }
 
     [Theory]
-    [InlineData("8.0.404 [/usr/lib/dotnet/sdk]\n9.0.110 [/usr/lib/dotnet/sdk]", "has only 8.0.404 9.0.110")]
+    [InlineData("9.0.110 [/usr/lib/dotnet/sdk]\n10.0.401 [/usr/lib/dotnet/sdk]", "has only 9.0.110 10.0.401")]
     [InlineData("", "has no SDK")]
     public void Unsuitable_SDK_is_named(string sdks, string expected)
     {
         var (status, _, error) = Build(sdks);
 
         Assert.Equal(1, status);
-        Assert.Contains($"needs the .NET 10 SDK, but {_checkout}/dotnet {expected}", error);
+        Assert.Contains($"needs the .NET 11 SDK, but {_checkout}/dotnet {expected}", error);
     }
 
     [Fact]

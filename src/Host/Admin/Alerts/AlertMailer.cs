@@ -67,7 +67,7 @@ internal sealed class AlertMailer : MailKit.Net.Smtp.SmtpClient
         mail.From.Add((MailboxAddress)sender);
         mail.To.Add((MailboxAddress)recipient);
         mail.Headers["Auto-Submitted"] = "auto-generated";
-        await SendAsync(mail, cancel);
+        await SendAsync(new MailKit.SendRequest(mail), cancel);
 
         // The server has accepted the mail, so a missing reply to QUIT must not cause a repetition.
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(1));

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using HaActors.Actors.Messages;
 using HaActors.Config;
 using HaActors.Host.Admin.Api;
