@@ -5,4 +5,4 @@ set -eu
 here=$(dirname "$0")
 insert() { sed -e "/^@$1@$/{r $here/$2" -e 'd}'; }
 insert ACTIVATE activate.sh <"$1" | insert DEACTIVATE deactivate.sh | insert REMOVE_UNUSED remove-unused.sh \
-    | sed -e "s/@VERSION@/$2/" -e "s#@PROGRAMS@#$3#g"
+    | insert CHECK_PROCESSOR check-processor.sh | sed -e "s/@VERSION@/$2/" -e "s#@PROGRAMS@#$3#g"

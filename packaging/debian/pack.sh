@@ -9,7 +9,7 @@ mkdir "$tree/DEBIAN"
 sed -e "s/@VERSION@/$version/" -e "s/@MAINTAINER@/$maintainer/" -e "s/@ARCHITECTURE@/$architecture/" -e "s/@SIZE@/$(du -sk "$tree" | cut -f1)/" packaging/debian/control >"$tree/DEBIAN/control"
 (cd "$tree" && find etc -type f | sed 's#^#/#') >"$tree/DEBIAN/conffiles"
 (cd "$tree" && find . -path ./DEBIAN -prune -o -type f -printf '%P\0' | LC_ALL=C sort -z | xargs -0 md5sum) >"$tree/DEBIAN/md5sums"
-for script in postinst prerm postrm; do
+for script in preinst postinst prerm postrm; do
     sh packaging/expand.sh "packaging/debian/$script" "$version" "/usr/$programs" >"$tree/DEBIAN/$script"
     chmod 755 "$tree/DEBIAN/$script"
 done

@@ -12,6 +12,7 @@ License: Apache-2.0 AND MIT AND MPL-2.0 AND BSD-3-Clause
 # The bundled .NET runtime is private, and most libraries are loaded at run time, where rpmbuild cannot see them.
 AutoReqProv: no
 Requires: glibc >= 2.34, libgcc, libstdc++, libxcrypt, libpcap, iproute, libssl.so.3()(64bit), libz.so.1()(64bit)
+Requires(pre): grep
 Requires(posttrans): coreutils, sed, shadow-utils
 Recommends: nftables, ca-certificates
 
@@ -23,6 +24,9 @@ It replaces keepalived and HAProxy.
 %install
 mkdir -p "%{buildroot}"
 cp -a "%{tree}/." "%{buildroot}"
+
+%pre
+@CHECK_PROCESSOR@
 
 %posttrans
 # This runs at the end of the transaction, because rpm removes the previous version's files only after it has installed the new ones.

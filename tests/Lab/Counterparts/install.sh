@@ -24,6 +24,6 @@ for program in mysqld mysql consul oauth2-proxy; do
         || die "micromamba could not install: ${conda_packages[*]}"
 done
 [ -d "$artifacts/applications/node_modules/node-red" ] \
-    || npm install --prefix "$artifacts/applications" --no-audit --no-fund --ignore-scripts --omit=optional node-red@4.1.0 \
+    || npm install --prefix "$artifacts/applications" --no-audit --no-fund --ignore-scripts --omit=optional node-red@5.0.12 \
     || die "npm could not install Node-RED"
 . "$root/tests/Lab/Counterparts/install-recipes.sh"
