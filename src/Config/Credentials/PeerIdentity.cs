@@ -35,17 +35,23 @@ internal sealed class PeerIdentity(X509Certificate2 certificate, Func<X509Certif
 
     /// <summary>Performs the TLS handshake on an outbound connection.</summary>
     /// <exception cref="PeerRejectedException">The peer failed authentication.</exception>
-    public Task<Stream> AuthenticateAsClientAsync(Socket peer, IPAddress address, CancellationToken cancellation) =>
-        SecureAsync(peer, address, (stream, accepts) => stream.AuthenticateAsClientAsync(
+    public async Task<Stream> AuthenticateAsClientAsync(Socket peer, IPAddress address, CancellationToken cancellation)
+    {
+        // The certificate is validated after the handshake. If that were aborted, the peer would not see this node's certificate, and
+        // could not tell its operator what is wrong with it.
+        var secured = await SecureAsync(peer, address, (stream, _) => stream.AuthenticateAsClientAsync(
             new SslClientAuthenticationOptions
             {
                 TargetHost = $"{address}",
                 ClientCertificateContext = _certificateContext.Value,
-                RemoteCertificateValidationCallback = accepts,
+                RemoteCertificateValidationCallback = (_, _, _, _) => true,
                 CertificateChainPolicy = ChainPolicy.Create(roots: []),
                 AllowTlsResume = false,
             },
             cancellation));
+        var error = ValidatePresented(secured.RemoteCertificate as X509Certificate2, address);
+        return error is null ? secured : throw new PeerRejectedException(error);
+    }
 
     /// <summary>Performs the TLS handshake on an inbound connection.</summary>
     /// <param name="serveJoin">Serves a client that asks for <see cref="JoinServerName"/>. If null, such a client is rejected.</param>
@@ -81,7 +87,7 @@ internal sealed class PeerIdentity(X509Certificate2 certificate, Func<X509Certif
         }
     }
 
-    private async Task<Stream> SecureAsync(
+    private async Task<SslStream> SecureAsync(
         Socket other, IPAddress address, Func<SslStream, RemoteCertificateValidationCallback, Task> handshake)
     {
         string? error = null;

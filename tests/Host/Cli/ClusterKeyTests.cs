@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using HaActors.Config;
 using HaActors.Config.Credentials;
@@ -19,6 +20,26 @@ public sealed class ClusterKeyTests : CommandTest
         var (one, other, otherKey) = (Open(text), Open(text), Open(ClusterKey.GenerateFileText()));
         Assert.Null(one.Validate(other.Certificate, IPAddress.Loopback));
         Assert.Contains("does not match the cluster key", one.Validate(otherKey.Certificate, IPAddress.Loopback));
+    }
+
+    [Fact]
+    public async Task Both_ends_of_a_handshake_name_a_foreign_key()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        using var outbound = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        await outbound.ConnectAsync(listener.LocalEndpoint);
+        using var inbound = await listener.AcceptSocketAsync();
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+
+        Task[] handshakes =
+        [
+            Open(Known).AuthenticateAsServerAsync(inbound, IPAddress.Loopback, null, timeout.Token),
+            Open(ClusterKey.GenerateFileText()).AuthenticateAsClientAsync(outbound, IPAddress.Loopback, timeout.Token),
+        ];
+
+        foreach (var handshake in handshakes)
+            Assert.Contains("does not match the cluster key", (await Assert.ThrowsAsync<PeerRejectedException>(() => handshake)).Message);
     }
 
     /// <summary>
