@@ -146,7 +146,9 @@ public sealed class ToolComparisonTests
     {
         string[] command = ["env", "-u", "http_proxy", $"{Tools}/usr/lib/nagios/plugins/{plugin}", .. arguments];
         var (status, output, _) = Programs.RunIn(TwinProxies.Host, command);
-        return $"{status} {Regex.Match(output, @"Active: \d+/\d+|web\d is \w+").Value}";
+
+        // check_haproxy lists backends in a random order, and the node has another one for its statistics.
+        return $"{status} {Regex.Match(output, @"(?<=app \()Active: \d+/\d+|web\d is \w+").Value}";
     }
 
     private static string RunZabbix(Twin twin, string suffix, string pattern) => Run(
