@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
 using HaActors.Net.Model;
+using HaActors.Net.Native;
 
 namespace HaActors.Net.Folders;
 
@@ -51,6 +52,6 @@ internal sealed class FolderPages(int maxBytes)
         if (file is null)
             return new(status);
         var start = new byte[Math.Min(maxBytes, RandomAccess.GetLength(file))];
-        return new(status, Encoding.UTF8.GetString(start, 0, RandomAccess.Read(file, start, 0)));
+        return new(status, Encoding.UTF8.GetString(start, 0, PathCalls.Read(file, start, 0)));
     }
 }

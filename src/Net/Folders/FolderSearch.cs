@@ -2,6 +2,7 @@ using System.IO.Enumeration;
 using System.Text;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
+using HaActors.Net.Native;
 
 namespace HaActors.Net.Folders;
 
@@ -82,7 +83,7 @@ public sealed class FolderSearch(StaticFolder folder, Func<string, bool> isServe
         if (file is null || entry.Status.Length > MaxRulesLength)
             return null;
         var text = new byte[entry.Status.Length];
-        return Encoding.UTF8.GetString(text, 0, RandomAccess.Read(file, text, 0)).TrimStart('\uFEFF');
+        return Encoding.UTF8.GetString(text, 0, PathCalls.Read(file, text, 0)).TrimStart('\uFEFF');
     });
 
     /// <summary>Finds a path with the rights that a request has. Returns the default value if that fails.</summary>

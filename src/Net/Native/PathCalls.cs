@@ -79,6 +79,22 @@ internal static unsafe partial class PathCalls
             return (int)pread(NumberOf(file), start, (nuint)buffer.Length, 0);
     }
 
+    /// <summary>
+    /// Reads from a file of <see cref="OpenRead"/>. <see cref="RandomAccess"/> ignores the offset, because the descriptor is non-blocking.
+    /// </summary>
+    /// <exception cref="IOException">The read has failed.</exception>
+    public static int Read(SafeFileHandle file, Span<byte> buffer, long offset)
+    {
+        fixed (byte* start = buffer)
+        {
+            nint count;
+            do
+                count = ReadAt(file, start, (nuint)buffer.Length, offset);
+            while (count < 0 && Marshal.GetLastPInvokeError() == Errno.Interrupted);
+            return count >= 0 ? (int)count : throw new IOException(Marshal.GetLastPInvokeErrorMessage());
+        }
+    }
+
     /// <summary>Creates a private file in a folder, and removes its name. Not every file system supports O_TMPFILE.</summary>
     public static SafeFileHandle? CreateUnnamed(string folder)
     {
@@ -187,6 +203,9 @@ internal static unsafe partial class PathCalls
 
     [LibraryImport(FileDescriptor.Libc)]
     private static partial nint pread(int file, byte* buffer, nuint count, long offset);
+
+    [LibraryImport(FileDescriptor.Libc, EntryPoint = "pread", SetLastError = true)]
+    private static partial nint ReadAt(SafeFileHandle file, byte* buffer, nuint count, long offset);
 
     [LibraryImport(FileDescriptor.Libc)]
     private static partial int fstatfs(int file, long* system);

@@ -67,7 +67,7 @@ internal sealed class CopyJob(CopyStore store, CompressedCopy copy, IStoredConte
         for (var at = 0; at < Length; at += CopyEncoder.SliceLength)
         {
             var slice = buffer.AsSpan(0, Math.Min(CopyEncoder.SliceLength, Length - at));
-            if (RandomAccess.Read(open.Handle, slice, at) < slice.Length || _source?.TryAppend(slice) == false)
+            if (PathCalls.Read(open.Handle, slice, at) < slice.Length || _source?.TryAppend(slice) == false)
                 return false;
             checksum.AddBytes(slice);
         }

@@ -237,7 +237,7 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
         {
             while (body.Length < length)
             {
-                var count = RandomAccess.Read(file, buffer.AsSpan(0, Math.Min(ReadSize, length - body.Length)), body.Length);
+                var count = PathCalls.Read(file, buffer.AsSpan(0, Math.Min(ReadSize, length - body.Length)), body.Length);
                 if (count == 0 || !body.TryAppend(buffer.AsSpan(0, count)))
                     return null;
             }

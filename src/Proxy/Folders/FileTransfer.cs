@@ -110,7 +110,7 @@ internal sealed class FileTransfer : IContentSource
         int count;
         try
         {
-            count = RandomAccess.Read(_file.Handle, NextPart, _position);
+            count = PathCalls.Read(_file.Handle, NextPart, _position);
         }
         catch (Exception)
         {
