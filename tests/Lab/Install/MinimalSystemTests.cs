@@ -19,8 +19,8 @@ public sealed class MinimalSystemTests(ITestOutputHelper output)
         using var hosts = LabFixture.Hosts(("lb1", "10.0.0.11/24"), ("lb2", "10.0.0.12/24"));
         using var lb1 = DebianMachine.Boot(tree, "lb1");
         using var lb2 = DebianMachine.Boot(tree, "lb2");
-        lb1.Run("mkdir -p artifacts/package");
-        lb1.Copy(deb, "/root/artifacts/package");
+        lb1.Copy(deb, "/var/tmp");
+        lb1.Run("mkdir -p artifacts/package; mv /var/tmp/*.deb artifacts/package");
 
         lb1.Run(Step("Install"));
         Type(lb1, Settings("Serve a site"));
@@ -43,8 +43,8 @@ public sealed class MinimalSystemTests(ITestOutputHelper output)
     /// <summary>Hides the installed editor behind one that appends a text.</summary>
     private static void Type(DebianMachine machine, string text)
     {
-        machine.Write("/root/typed", text);
-        machine.Write("/usr/local/bin/editor", "#!/bin/sh\ncat /root/typed >>\"$1\"\n");
+        machine.Write("/run/typed", text);
+        machine.Write("/usr/local/bin/editor", "#!/bin/sh\ncat /run/typed >>\"$1\"\n");
         machine.Run("test -x /usr/bin/editor; chmod +x /usr/local/bin/editor");
     }
 

@@ -59,12 +59,12 @@ INIT
 make_root() {
     local packages=base-files,base-passwd,bash,dash,coreutils,grep,sed,mount,util-linux,kmod,libc-bin,libstdc++6,python3
     packages+=,iproute2,nftables,ipvsadm,libpcap0.8,libssl3,libcrypt1,zlib1g,openssl
-    mmdebstrap --quiet --variant=extract --architectures="$architecture" --include="$packages" bookworm "$work/root" "$(source_of bookworm)"
-    for file in passwd group; do cp "$work/root/usr/share/base-passwd/$file.master" "$work/root/etc/$file"; done
+    mmdebstrap --quiet --variant=extract --architectures="$architecture" --include="$packages" bookworm "$work/system" "$(source_of bookworm)"
+    for file in passwd group; do cp "$work/system/usr/share/base-passwd/$file.master" "$work/system/etc/$file"; done
     # Compiling Python's library under emulation would take longer than the test.
-    if [ -x /usr/bin/python3.11 ]; then /usr/bin/python3.11 -m compileall -q -l "$work"/root/usr/lib/python3.11/{,re,json,collections,encodings,ctypes,importlib}; fi
-    make_disk "$work/root" "$work/root.img"
-    mv "$work/root.img" "$root"
+    if [ -x /usr/bin/python3.11 ]; then /usr/bin/python3.11 -m compileall -q -l "$work"/system/usr/lib/python3.11/{,re,json,collections,encodings,ctypes,importlib}; fi
+    make_disk "$work/system" "$work/system.img"
+    mv "$work/system.img" "$root"
 }
 
 [ -d "$kernel" ] || make_kernel
