@@ -64,9 +64,9 @@ public abstract class ActorTest : IAsyncLifetime
         SpreadCountInterval = TimeSpan.FromMilliseconds(50),
     };
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await System.Terminate();
         _checks.Dispose();

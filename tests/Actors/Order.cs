@@ -1,3 +1,3 @@
 using HaActors.Tests.Shared;
 
-[assembly: TestCollectionOrderer(LongestFirst.Type, "HaActors.Actors.Tests")]
+[assembly: TestCollectionOrderer<LongestFirst>]

@@ -3,7 +3,7 @@ using Akka.Actor.Setup;
 using Akka.Cluster;
 using Akka.Configuration;
 using Akka.TestKit;
-using Akka.TestKit.Xunit2;
+using Akka.TestKit.Xunit;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
 using HaActors.Actors.Replication;

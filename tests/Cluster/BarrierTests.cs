@@ -13,9 +13,9 @@ public sealed class BarrierTests : IAsyncLifetime
 {
     private readonly TestCluster _cluster = new() { AwaitsAllNodes = true, Backend = Samples.Backend with { Check = null } };
 
-    public Task InitializeAsync() => _cluster.StartAsync(2);
+    public async ValueTask InitializeAsync() => await _cluster.StartAsync(2);
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
     public async Task Every_data_plane_has_the_change()

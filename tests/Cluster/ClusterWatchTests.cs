@@ -33,9 +33,9 @@ public sealed class ClusterWatchTests : IAsyncLifetime
         ];
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => Task.WhenAll(_nodes.Select(node => node.System.Terminate()));
+    public async ValueTask DisposeAsync() => await Task.WhenAll(_nodes.Select(node => node.System.Terminate()));
 
     [Fact]
     public async Task First_membership_view_of_a_joining_node_contains_all_members()

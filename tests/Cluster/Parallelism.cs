@@ -1,2 +1,2 @@
 // Run four classes concurrently even on two CPUs, because they mostly wait for gossip.
-[assembly: CollectionBehavior(MaxParallelThreads = 4)]
+[assembly: Xunit.v3.Parallelization(MaxThreads = 4)]

@@ -41,14 +41,14 @@ public sealed class SystemdNotifierTests
     [InlineData("/there/is/no/such/socket")]
     public void Missing_notify_socket_is_ignored(string name) => new SystemdNotifier(name).NotifyReady();
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     [Trait("Tier", "Full")]
     public void Unit_file_passes_systemd_analyze_verify(bool isStrict)
     {
         const string Analyze = "/usr/bin/systemd-analyze";
-        Skip.IfNot(File.Exists(Analyze), "systemd-analyze is not installed");
+        Assert.SkipUnless(File.Exists(Analyze), "systemd-analyze is not installed");
         using var files = new TempFiles();
         var text = File.ReadAllText(Unit()) + (isStrict ? File.ReadAllText(Unit().Replace("haactors.service", "strict.conf")) : "");
         var unit = files.Write("haactors.service", text.Replace("/usr/local/bin/haactors", "/bin/true"));

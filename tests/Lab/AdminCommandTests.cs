@@ -15,7 +15,7 @@ public sealed class AdminCommandTests
     private const int Tcp = 80;
     private const int Http = 81;
 
-    [SkippableFact]
+    [Fact]
     public void Drain_weight_and_kill_commands_affect_only_their_targets()
     {
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"), (Client, "10.77.0.3/24"));

@@ -7,7 +7,7 @@ namespace HaActors.Lab.Tests;
 [Trait("Tier", "Gate")]
 public sealed class DurableWriteTests
 {
-    [SkippableFact]
+    [Fact]
     public void Content_is_flushed_before_the_rename_and_the_folder_after_it()
     {
         Needs.Program("strace", "strace");

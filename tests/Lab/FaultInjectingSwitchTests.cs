@@ -11,7 +11,7 @@ public sealed class FaultInjectingSwitchTests
 {
     private const string Address = "10.77.0.101";
 
-    [SkippableFact]
+    [Fact]
     public void Switch_forwards_frames_by_default_and_drops_all_frames_in_a_blocked_direction()
     {
         using var hosts = Hosts();
@@ -23,7 +23,7 @@ public sealed class FaultInjectingSwitchTests
         Assert.Equal(0, Pings("10.77.0.12").Lost);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Configured_share_of_frames_is_dropped_and_delayed_frames_arrive()
     {
         using var hosts = Hosts();
@@ -36,7 +36,7 @@ public sealed class FaultInjectingSwitchTests
         Assert.InRange(Pings("10.77.0.11").Lost, 0, 150);       // pings of the last 300 ms may still be in flight
     }
 
-    [SkippableFact]
+    [Fact]
     public void Duplicate_address_is_detected_but_a_move_without_overlap_is_not_reported()
     {
         using var hosts = Hosts();
@@ -60,7 +60,7 @@ public sealed class FaultInjectingSwitchTests
         Assert.True(seen.Duration > seen.MaxAllowedDuration(TimeSpan.FromMilliseconds(50), TimeSpan.Zero), $"{seen}");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Duplicate_address_is_ignored_while_the_hosts_are_partitioned()
     {
         using var hosts = Hosts();

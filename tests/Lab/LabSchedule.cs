@@ -1,4 +1,4 @@
-using Xunit.Abstractions;
+using Xunit.v3;
 
 namespace HaActors.Lab.Tests;
 
@@ -12,20 +12,20 @@ internal static class LabSchedule
     private const int DefaultConcurrency = 4;
 
     /// <summary>Returns the phases in order. The key of each is the number of its collections that may run at the same time.</summary>
-    public static IEnumerable<IGrouping<int, T>> Arrange<T>(IEnumerable<T> collections, Func<T, ITestClass> classOf) =>
+    public static IEnumerable<IGrouping<int, T>> Arrange<T>(IEnumerable<T> collections, Func<T, IXunitTestClass> classOf) =>
         collections.OrderByDescending(collection => Has<StartsFirstAttribute>(classOf(collection)))
-            .ThenBy(collection => classOf(collection).Class.Name.Split('.')[^1], StringComparer.Ordinal)
+            .ThenBy(collection => classOf(collection).Class.Name, StringComparer.Ordinal)
             .GroupBy(collection => ConcurrencyOf(classOf(collection)))
             .OrderByDescending(phase => phase.Key);
 
-    private static int ConcurrencyOf(ITestClass testClass)
+    private static int ConcurrencyOf(IXunitTestClass testClass)
     {
-        if (testClass.TestCollection.DisplayName == LabCollection.Name)
+        if (testClass.TestCollection.TestCollectionDisplayName == LabCollection.Name)
             return 1;
         return Has<RunsInPairsAttribute>(testClass) ? 2 : DefaultConcurrency;
     }
 
-    private static bool Has<TAttribute>(ITestClass testClass) => testClass.Class.GetCustomAttributes(typeof(TAttribute)).Any();
+    private static bool Has<TAttribute>(IXunitTestClass testClass) => testClass.Class.IsDefined(typeof(TAttribute), inherit: true);
 }
 
 /// <summary>Tests that measure time, load the machine or exhaust a resource of the process. They run alone.</summary>

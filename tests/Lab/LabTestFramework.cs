@@ -1,47 +1,43 @@
 using System.Collections.Concurrent;
 using System.Reflection;
-using Xunit.Abstractions;
+using HaActors.Lab.Tests;
 using Xunit.Sdk;
+using Xunit.v3;
 
-[assembly: TestFramework("HaActors.Lab.Tests.LabTestFramework", "HaActors.Lab.Tests")]
+[assembly: TestFramework<LabTestFramework>]
 
 namespace HaActors.Lab.Tests;
 
 /// <summary>Runs the test classes by <see cref="LabSchedule"/>. xunit has only one level of concurrency, and no fixed order.</summary>
-public sealed class LabTestFramework(IMessageSink diagnostics) : XunitTestFramework(diagnostics)
+public sealed class LabTestFramework : XunitTestFramework
 {
-    protected override ITestFrameworkExecutor CreateExecutor(AssemblyName assemblyName) =>
-        new Executor(assemblyName, SourceInformationProvider, DiagnosticMessageSink);
+    protected override ITestFrameworkExecutor CreateExecutor(Assembly assembly) =>
+        new Executor(new XunitTestAssembly(assembly, configFilePath: null));
 
-    private sealed class Executor(AssemblyName assemblyName, ISourceInformationProvider sources, IMessageSink diagnostics)
-        : XunitTestFrameworkExecutor(assemblyName, sources, diagnostics)
+    private sealed class Executor(IXunitTestAssembly assembly) : XunitTestFrameworkExecutor(assembly)
     {
-        protected override async void RunTestCases(
-            IEnumerable<IXunitTestCase> testCases, IMessageSink executionMessageSink, ITestFrameworkExecutionOptions executionOptions)
-        {
-            using var runner = new Runner(TestAssembly, testCases, DiagnosticMessageSink, executionMessageSink, executionOptions);
-            await runner.RunAsync();
-        }
+        public override async ValueTask RunTestCases(
+            IReadOnlyCollection<IXunitTestCase> testCases,
+            IMessageSink executionMessageSink,
+            ITestFrameworkExecutionOptions executionOptions,
+            CancellationToken cancellationToken) =>
+            await new Runner().Run(TestAssembly, testCases, executionMessageSink, executionOptions, cancellationToken);
     }
 
-    private sealed class Runner(
-        ITestAssembly assembly,
-        IEnumerable<IXunitTestCase> testCases,
-        IMessageSink diagnostics,
-        IMessageSink results,
-        ITestFrameworkExecutionOptions options) : XunitTestAssemblyRunner(assembly, testCases, diagnostics, results, options)
+    private sealed class Runner : XunitTestAssemblyRunner
     {
-        protected override async Task<RunSummary> RunTestCollectionsAsync(
-            IMessageBus messageBus, CancellationTokenSource cancellationTokenSource)
+        protected override async ValueTask<RunSummary> RunTestCollections(XunitTestAssemblyRunnerContext ctxt, Exception? exception)
         {
+            if (exception is not null)
+                return await base.RunTestCollections(ctxt, exception);
+
             var summaries = new ConcurrentQueue<RunSummary>();
-            foreach (var phase in LabSchedule.Arrange(OrderTestCollections(), collection => collection.Item2[0].TestMethod.TestClass))
+            foreach (var phase in LabSchedule.Arrange(OrderTestCollections(ctxt), collection => collection.TestCases[0].TestClass))
             {
                 await Parallel.ForEachAsync(phase, new ParallelOptions { MaxDegreeOfParallelism = phase.Key }, async (collection, _) =>
                 {
-                    var (definition, cases) = collection;
-                    if (!cancellationTokenSource.IsCancellationRequested)
-                        summaries.Enqueue(await RunTestCollectionAsync(messageBus, definition, cases, cancellationTokenSource));
+                    if (!ctxt.CancellationTokenSource.IsCancellationRequested)
+                        summaries.Enqueue(await RunTestCollection(ctxt, collection.Collection, collection.TestCases));
                 });
             }
 

@@ -13,7 +13,7 @@ public sealed class MeasureTests
     private const string Address = "10.77.0.101";
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
-    [SkippableFact]
+    [Fact]
     public void Ping_probe_reports_no_loss_for_a_reachable_address()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("client", "10.77.0.1/24"));
@@ -26,7 +26,7 @@ public sealed class MeasureTests
         Assert.Equal(TimeSpan.Zero, gap.Longest);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Ping_probe_measures_the_length_of_an_outage()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("client", "10.77.0.1/24"));
@@ -42,7 +42,7 @@ public sealed class MeasureTests
         Assert.True(gap.Lost > 0, $"{gap}");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Arp_monitor_detects_two_hosts_with_the_same_address()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("watcher", "10.77.0.2/24"));
@@ -59,7 +59,7 @@ public sealed class MeasureTests
         Assert.InRange(longest, TimeSpan.FromMilliseconds(300), TimeSpan.FromSeconds(5));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Arp_watch_reports_no_overlap_for_a_clean_move()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("watcher", "10.77.0.2/24"));

@@ -17,7 +17,7 @@ public sealed class MonitoringTests
 
     private static string StatsSocket => Path.Combine(LabNetwork.StateFolder, "admin.sock");
 
-    [SkippableFact]
+    [Fact]
     public void Hatop_shows_the_servers_and_puts_one_into_maintenance()
     {
         RequireProgram("/usr/bin/hatop", "hatop");
@@ -50,7 +50,7 @@ public sealed class MonitoringTests
         hatop.Kill(entireProcessTree: true);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Haproxy_exporter_reads_the_statistics_socket_and_the_page()
     {
         RequireProgram("/usr/bin/prometheus-haproxy-exporter", "prometheus-haproxy-exporter");
@@ -76,7 +76,7 @@ public sealed class MonitoringTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public void Every_dashboard_query_returns_data_from_Prometheus()
     {
         RequireProgram("/usr/bin/prometheus", "prometheus");
@@ -100,7 +100,7 @@ public sealed class MonitoringTests
         prometheus.Kill(entireProcessTree: true);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Alertmanager_silences_a_monitored_site_but_not_its_neighbour_without_a_monitor()
     {
         RequireProgram("/usr/bin/prometheus", "prometheus");
@@ -143,7 +143,7 @@ public sealed class MonitoringTests
         }
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("alerts-test.yml")]
     [InlineData("alerts-day-test.yml")]
     public void Alert_rules_pass_their_promtool_tests(string file)
@@ -154,7 +154,7 @@ public sealed class MonitoringTests
         Assert.Contains("SUCCESS", output);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Metrics_are_served_by_DNS_name_and_pass_promtool_except_for_one_legacy_metric()
     {
         RequireProgram("/usr/bin/promtool", "prometheus");
@@ -169,7 +169,7 @@ public sealed class MonitoringTests
     }
 
     private static void RequireProgram(string program, string package) =>
-        Skip.IfNot(File.Exists(program), $"needs {program}: Debian package {package}");
+        Assert.SkipUnless(File.Exists(program), $"needs {program}: Debian package {package}");
 
     private static Process StartPrometheus(string moreConfig = "")
     {

@@ -14,7 +14,7 @@ internal static class Programs
     public static string FindPreviousRelease()
     {
         var release = Environment.GetEnvironmentVariable("HA_PREVIOUS_RELEASE");
-        Skip.If(release is null, "needs an earlier release: ./ha test release builds it, in a clone with full history");
+        Assert.SkipWhen(release is null, "needs an earlier release: ./ha test release builds it, in a clone with full history");
         return Path.GetFullPath(Path.Combine(Folder, "..", "earlier", release, "bin"));
     }
 
@@ -22,7 +22,7 @@ internal static class Programs
     public static string Find(string name)
     {
         var path = Path.Combine(Folder, name);
-        Skip.IfNot(File.Exists(path), $"needs {path}: ./ha test Lab builds it");
+        Assert.SkipUnless(File.Exists(path), $"needs {path}: ./ha test Lab builds it");
         return path;
     }
 

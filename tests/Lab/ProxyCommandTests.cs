@@ -6,7 +6,7 @@ namespace HaActors.Lab.Tests;
 /// <summary>Runs <c>haactors proxy</c> as a user would.</summary>
 public sealed class ProxyCommandTests
 {
-    [SkippableFact]
+    [Fact]
     public void Proxy_command_serves_a_vip_without_a_configuration_file()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("client", "10.77.0.2/24"));

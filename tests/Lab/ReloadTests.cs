@@ -25,7 +25,7 @@ public sealed class ReloadTests
         ("nothing left of that", ""),
     ];
 
-    [SkippableFact]
+    [Fact]
     public void Reload_applies_changes_without_losing_a_connection()
     {
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"), (Client, "10.77.0.3/24"));

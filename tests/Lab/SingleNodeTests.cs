@@ -11,7 +11,7 @@ public sealed class SingleNodeTests
     private const string Vip = "10.77.0.101";
     private const string Vips = $$"""ha.vips.web { id = 51, addresses = ["{{Vip}}/24"] }""" + "\n";
 
-    [SkippableFact]
+    [Fact]
     public async Task Stopping_node_keeps_its_vip_for_an_open_connection_and_reports_that_it_serves_no_new_ones()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("c", "10.77.0.3/24"));
@@ -37,7 +37,7 @@ public sealed class SingleNodeTests
         Assert.DoesNotContain(Vip, LabNetwork.ReadAddresses("a"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Insecure_cluster_port_stays_closed_until_a_second_node_appears_and_then_shows_in_a_good_status()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));
@@ -57,7 +57,7 @@ public sealed class SingleNodeTests
             () => first.Pbm("status", "-check", "yes") is (0, var text, _) && text.Contains("10.77.0.11:4053 has no key"), "the notice");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Nodes_without_a_key_share_a_vip_with_closed_cluster_ports()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));
@@ -76,7 +76,7 @@ public sealed class SingleNodeTests
         Poll.Until(() => LabNetwork.ReadAddresses("b").Contains(Vip), "the second node takes over");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Cluster_join_opens_the_insecure_cluster_port()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
@@ -91,7 +91,7 @@ public sealed class SingleNodeTests
     }
 
     /// <summary>The secure bit takes the privileges from uid 0, which unlike another account can always read the built programs.</summary>
-    [SkippableFact]
+    [Fact]
     public void Programs_do_not_inherit_the_ambient_capabilities_of_the_node()
     {
         const string Capabilities = "+net_raw,+net_admin,+setuid,+setgid,+kill";

@@ -4,7 +4,7 @@ public sealed class SocketFileTests
 {
     private const string Host = "a";
 
-    [SkippableFact]
+    [Fact]
     public void Pbm_command_line_client_connects_to_the_local_node_if_no_address_is_given()
     {
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));

@@ -8,7 +8,7 @@ public sealed class StartFailureTests
 {
     private const string Host = "a";
 
-    [SkippableFact]
+    [Fact]
     public void Startup_error_names_the_missing_interface()
     {
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
@@ -16,7 +16,7 @@ public sealed class StartFailureTests
         Assert.Contains("eth7", error);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Startup_error_names_the_bind_address_if_the_frontend_port_is_in_use()
     {
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
@@ -26,7 +26,7 @@ public sealed class StartFailureTests
         Assert.Contains("in use", error);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Startup_error_names_the_cluster_port_if_it_is_in_use()
     {
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
@@ -34,7 +34,7 @@ public sealed class StartFailureTests
         Assert.Contains("4053", FailToStart(NodeConfig()));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("net_raw", "CAP_NET_RAW")]
     [InlineData("net_admin", "CAP_NET_ADMIN")]
     [InlineData("net_bind_service", "CAP_NET_BIND_SERVICE")]
@@ -45,7 +45,7 @@ public sealed class StartFailureTests
         Assert.Contains(named, error);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Node_that_needs_no_CAP_NET_ADMIN_runs_without_it_and_does_not_warn()
     {
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));

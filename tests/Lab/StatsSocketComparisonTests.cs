@@ -25,10 +25,10 @@ public sealed class StatsSocketComparisonTests
 
     private static string Theirs => Path.Combine(LabNetwork.StateFolder, "theirs.sock");
 
-    [SkippableFact]
+    [Fact]
     public void Stats_socket_responses_weights_and_admin_states_match_HAProxy()
     {
-        Skip.IfNot(File.Exists("/usr/sbin/haproxy"), "needs /usr/sbin/haproxy: Debian package haproxy");
+        Assert.SkipUnless(File.Exists("/usr/sbin/haproxy"), "needs /usr/sbin/haproxy: Debian package haproxy");
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
         Programs.Serve(Host, "s1", $"{Address}:8081");
         using var node = new LabNode(Host, Address, Programs.Folder);

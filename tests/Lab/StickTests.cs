@@ -12,7 +12,7 @@ public sealed class StickTests
     private const string SiteAddress = "10.77.0.5";
     private const string Vip = "10.77.0.101";
 
-    [SkippableFact]
+    [Fact]
     public void Sticky_client_reaches_the_same_server_through_any_node()
     {
         using var cluster = LabCluster.Numbered(Programs.Folder, 3);

@@ -9,11 +9,11 @@ namespace HaActors.Lab.Tests;
 [Trait("Tier", "Timed")]
 public sealed class StoryTests
 {
-    [SkippableFact]
+    [Fact]
     public void Three_node_cluster_survives_the_failure_and_return_of_each_node() =>
         AssertScenarioPasses(ThreeNodes.Run, nodes: 3, addresses: 6);
 
-    [SkippableFact]
+    [Fact]
     public void Two_node_cluster_survives_the_failure_of_each_node_and_a_blocked_cluster_port() =>
         AssertScenarioPasses(TwoNodes.Run, TwoNodes.Nodes, TwoNodes.Addresses);
 

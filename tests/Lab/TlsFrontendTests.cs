@@ -10,7 +10,7 @@ public sealed class TlsFrontendTests
     private const string Address = "10.77.0.11";
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
-    [SkippableFact]
+    [Fact]
     public void Renewed_certificate_is_served_with_or_without_a_reload()
     {
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"), ("c", "10.77.0.3/24"));

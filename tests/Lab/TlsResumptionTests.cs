@@ -9,7 +9,7 @@ public sealed class TlsResumptionTests
     private const string Vip = "10.77.0.101";
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(90);
 
-    [SkippableFact]
+    [Fact]
     public void Session_is_resumed_after_a_reload_and_a_failover()
     {
         using var cluster = LabCluster.Numbered(Programs.Folder, 2);

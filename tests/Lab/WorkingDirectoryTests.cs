@@ -8,7 +8,7 @@ namespace HaActors.Lab.Tests;
 /// </summary>
 public sealed class WorkingDirectoryTests
 {
-    [SkippableFact]
+    [Fact]
     public void Admin_web_server_watches_no_folders_and_ignores_appsettings_json()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));

@@ -1,4 +1,5 @@
-using Xunit.Abstractions;
+using Xunit.Sdk;
+using Xunit.v3;
 
 namespace HaActors.Tests.Shared;
 
@@ -10,9 +11,7 @@ public sealed class LongestFirst : ITestCollectionOrderer
     /// <summary>The collection name of the longest-running class.</summary>
     public const string Name = "longest";
 
-    /// <summary>For <see cref="TestCollectionOrdererAttribute"/>.</summary>
-    public const string Type = $"HaActors.Tests.Shared.{nameof(LongestFirst)}";
-
-    public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
-        testCollections.OrderBy(collection => collection.DisplayName != Name).ThenBy(collection => collection.UniqueID);
+    public IReadOnlyCollection<T> OrderTestCollections<T>(IReadOnlyCollection<T> testCollections)
+        where T : ITestCollection =>
+        [.. testCollections.OrderBy(collection => collection.TestCollectionDisplayName != Name).ThenBy(collection => collection.UniqueID)];
 }

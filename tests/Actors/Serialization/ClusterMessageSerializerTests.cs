@@ -81,9 +81,9 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
         { "KE1", new OutsideOwnerMessages.EndForwarding("web", "h1") },
     };
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => _system.Terminate();
+    public async ValueTask DisposeAsync() => await _system.Terminate();
 
     [Fact]
     public void Health_of_1000_servers_is_split_into_messages_that_fit_in_a_frame()

@@ -14,9 +14,9 @@ public sealed class ReloadedActorsTests : IAsyncLifetime
 {
     private readonly List<TestNode> _nodes = [];
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => Task.WhenAll(_nodes.Select(node => node.System.Terminate()));
+    public async ValueTask DisposeAsync() => await Task.WhenAll(_nodes.Select(node => node.System.Terminate()));
 
     [Theory]
     [InlineData(1)]

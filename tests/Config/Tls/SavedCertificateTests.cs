@@ -52,7 +52,7 @@ public sealed class SavedCertificateTests : IDisposable
         AssertUsable($"certificates = {site.Pkcs12}");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Ed25519_serves_a_frontend_and_is_named_where_it_cannot_be_used()
     {
         RunOpenSsl("req -x509 -newkey ed25519 -nodes -keyout ed.key -out ed.crt -subj /CN=site.test");
@@ -62,7 +62,7 @@ public sealed class SavedCertificateTests : IDisposable
         Assert.Contains("Ed25519", TestConfig.ReadSingleError(TestConfig.Node + pages).Rule);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Archive_with_a_password_is_named()
     {
         _ca.Issue("a");
@@ -71,7 +71,7 @@ public sealed class SavedCertificateTests : IDisposable
         Assert.Contains("PKCS #12 file with a password", TestConfig.ReadSingleError(Site($"certificates = {_ca.Folder}/a.p12")).Rule);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Key_that_only_the_TLS_context_refuses_is_reported()
     {
         RunOpenSsl("req -x509 -newkey rsa:512 -nodes -keyout weak.key -out weak.crt -subj /CN=site.test");

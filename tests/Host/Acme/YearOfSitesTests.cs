@@ -1,5 +1,4 @@
 using HaActors.Actors.Model;
-using Xunit.Abstractions;
 using static System.TimeSpan;
 
 namespace HaActors.Host.Tests.Acme;

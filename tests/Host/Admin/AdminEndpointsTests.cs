@@ -10,9 +10,9 @@ public sealed class AdminEndpointsTests : IAsyncLifetime
 {
     private readonly AdminNode _node = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _node.DisposeAsync();
+    public ValueTask DisposeAsync() => _node.DisposeAsync();
 
     [Fact]
     public async Task Adding_a_login_by_reload_protects_the_status_pages_and_closes_open_live_update_streams()

@@ -13,9 +13,9 @@ public sealed class MaintenanceConsoleTests : IAsyncLifetime
     private readonly ActorSystem _system = ActorSystem.Create("maintenance", "akka.loglevel = ERROR");
     private readonly List<string> _drained = [];
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => _system.Terminate();
+    public async ValueTask DisposeAsync() => await _system.Terminate();
 
     [Theory]
     [InlineData(true, "no", false)]

@@ -11,7 +11,7 @@ public sealed class ServiceEnvironmentTests : CommandTest
 
     private string Socket => Path.Combine(Files.Folder, "pbm.sock");
 
-    [SkippableTheory]
+    [Theory]
     [InlineData($"respond = ${{{Variable}}}")]
     [InlineData($"respond = ${{?{Variable}}}")]
     public void Check_uses_the_variable_of_the_running_node_and_says_so(string keys) => WithNode(() =>
@@ -23,7 +23,7 @@ public sealed class ServiceEnvironmentTests : CommandTest
         Assert.Null(Environment.GetEnvironmentVariable(Variable));
     });
 
-    [SkippableFact]
+    [Fact]
     public void Only_the_variables_that_the_file_needs_and_the_command_lacks_are_borrowed() => WithNode(() =>
     {
         using var borrowed = ServiceEnvironment.Borrow(Write($"respond = ${{{Variable}}} ${{PATH}}"), Errors);
@@ -32,7 +32,7 @@ public sealed class ServiceEnvironmentTests : CommandTest
         Assert.Equal(Secret, Environment.GetEnvironmentVariable(Variable));
     });
 
-    [SkippableFact]
+    [Fact]
     public void Variable_that_the_node_lacks_too_stays_an_error() => WithNode(() => AssertRefused("MISSPELT_KEY"));
 
     [Fact]

@@ -287,7 +287,7 @@ public sealed class JoinTests : IInvitingNode, IDisposable
 
     private async Task<JoinClient> PresentAsync(JoinToken token, IPAddress? from = null)
     {
-        _served = Record.ExceptionAsync(() => AcceptAsync(from ?? IPAddress.Loopback));
+        _served = Record.ExceptionAsync(() => AcceptAsync(from ?? IPAddress.Loopback)).AsTask();
         var client = await JoinClient.ConnectAsync(Endpoint);
         await client.FetchRequirementsAsync(token);
         return client;

@@ -42,8 +42,8 @@ public sealed class ProxyMonitorTests
     {
         foreach (var text in new[] { "a", "b", "c" })
         {
-            _faults.Add(Record.Exception(() => Convert.ToInt32(text, 10)));
-            _faults.Add(Record.Exception(() => Convert.ToInt32(text, 8)));
+            _faults.Add(Assert.ThrowsAny<Exception>(() => Convert.ToInt32(text, 10)));
+            _faults.Add(Assert.ThrowsAny<Exception>(() => Convert.ToInt32(text, 8)));
             _monitor.Check();
         }
 

@@ -11,7 +11,7 @@ public sealed class RootProgramsTests : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("script-user = root", null)]
     [InlineData("script-user = nobody", null)]
     [InlineData(
@@ -19,7 +19,7 @@ public sealed class RootProgramsTests : IDisposable
         "ha.vips.web.notify-master and all other programs without script-user run as root, because the account haactors_script is missing")]
     public void Program_that_runs_as_root_by_default_produces_a_warning(string line, string? note)
     {
-        Skip.IfNot(
+        Assert.SkipUnless(
             Environment.IsPrivilegedProcess && !File.ReadAllText("/etc/passwd").Contains("haactors_script"),
             "needs root, and no account haactors_script");
         var notes = RootPrograms.FindWarnings(TestConfig.ReadValid($$"""
@@ -30,10 +30,10 @@ public sealed class RootProgramsTests : IDisposable
         Assert.Equal(note is null, !notes.Any());
     }
 
-    [SkippableFact]
+    [Fact]
     public void Program_that_runs_as_root_is_flagged_if_other_accounts_can_replace_it()
     {
-        Skip.IfNot(Environment.IsPrivilegedProcess, "needs root, whose the files are to be");
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, whose the files are to be");
         var program = Path.Combine(_folder.FullName, "tell");
         File.WriteAllText(program, "");
         Assert.Null(FilePermissions.FindWritableByNonRoot(program));

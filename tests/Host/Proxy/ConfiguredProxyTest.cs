@@ -35,9 +35,9 @@ public abstract class ConfiguredProxyTest : IAsyncLifetime
 
     private protected bool UsesHttp2 { get; set; }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _client.Dispose();
         _plane.Dispose();

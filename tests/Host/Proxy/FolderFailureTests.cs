@@ -9,7 +9,7 @@ public sealed class FolderFailureTests : WorkerTest
 {
     private readonly NodeProblems _problems = new(TimeProvider.System);
 
-    [SkippableFact]
+    [Fact]
     public async Task Hung_mount_delays_no_other_folder_and_its_known_files_are_still_served()
     {
         Needs.Fuse();
@@ -48,7 +48,7 @@ public sealed class FolderFailureTests : WorkerTest
         await TickUntilAsync(monitor, () => !_problems.Current.Any());
     }
 
-    [SkippableFact]
+    [Fact]
     public void Hung_folder_is_a_problem_without_any_request()
     {
         Needs.Fuse();

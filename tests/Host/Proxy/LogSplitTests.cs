@@ -8,7 +8,7 @@ namespace HaActors.Host.Tests.Proxy;
 
 /// <summary>Runs the guide's recipe for one log file for each site, with the real rsyslog and GoAccess.</summary>
 [Trait("Tier", "Full")]
-public sealed class LogSplitTests : SiteProxyTest, IDisposable
+public sealed class LogSplitTests : SiteProxyTest
 {
     private const string Guide = "docs/operations/logs.md", Rsyslog = "/usr/sbin/rsyslogd";
 
@@ -23,17 +23,17 @@ public sealed class LogSplitTests : SiteProxyTest, IDisposable
     private LogSplitTests(SessionLog log)
         : base(log) => _log = log;
 
-    public void Dispose()
+    protected override void CleanUp()
     {
         _log.Dispose();
         _daemon?.Kill();
         _daemon?.Dispose();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Each_site_gets_a_file_that_goaccess_reads_and_an_invented_host_gets_none()
     {
-        Skip.IfNot(File.Exists(Rsyslog), "needs the Debian package rsyslog");
+        Assert.SkipUnless(File.Exists(Rsyslog), "needs the Debian package rsyslog");
         Needs.Program("goaccess", "goaccess");
         var socket = $"{Files.Folder}/weblog";
         var rules = Localize(ManualPages.Blocks(Guide, "rsyslog").Single());

@@ -7,11 +7,11 @@ using HaActors.Tests.Shared;
 namespace HaActors.Host.Tests.Proxy;
 
 /// <summary>Sites with <c>https-redirect = off</c>.</summary>
-public sealed class PlainHttpTests : SiteProxyTest, IDisposable
+public sealed class PlainHttpTests : SiteProxyTest
 {
     private readonly TestCa _ca = new();
 
-    public void Dispose() => _ca.Dispose();
+    protected override void CleanUp() => _ca.Dispose();
 
     [Fact]
     public async Task Example_of_the_guide_is_served_on_both_ports_while_other_sites_redirect()

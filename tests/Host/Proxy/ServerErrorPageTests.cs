@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 namespace HaActors.Host.Tests.Proxy;
 
 /// <summary>Tests <c>server-error-pages</c>, and <c>return</c> in response rules.</summary>
-public sealed class ServerErrorPageTests : SiteProxyTest, IDisposable
+public sealed class ServerErrorPageTests : SiteProxyTest
 {
     private const string Browser = "Accept: text/html,*/*";
 
@@ -26,7 +26,7 @@ public sealed class ServerErrorPageTests : SiteProxyTest, IDisposable
         server-error-pages { 404 = "{{Files.Write("4.html", "missing")}}", 500-599 = "{{Files.Write("5.html", "sorry")}}", 501 = "" }
         """;
 
-    public void Dispose() => _app.DisposeAsync().AsTask().Wait();
+    protected override void CleanUp() => _app.DisposeAsync().AsTask().Wait();
 
     [Theory]
     [InlineData("/404", "missing")]

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace HaActors.Host.Tests.Proxy;
 
-public sealed class SiteLogTests : SiteProxyTest, IDisposable
+public sealed class SiteLogTests : SiteProxyTest
 {
     private const int TextLength = 600_000;
 
@@ -27,7 +27,7 @@ public sealed class SiteLogTests : SiteProxyTest, IDisposable
         log.Configure(new FileSink(File.OpenHandle(_file, FileMode.Append, FileAccess.Write, FileShare.ReadWrite)), sample: 1);
     }
 
-    public void Dispose() => _log.Dispose();
+    protected override void CleanUp() => _log.Dispose();
 
     [Fact]
     public async Task Last_entry_that_sets_log_decides()

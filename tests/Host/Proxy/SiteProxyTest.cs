@@ -33,15 +33,21 @@ public abstract class SiteProxyTest(SessionLog? log = null) : IAsyncLifetime
 
     private protected IPEndPoint TlsEndpoint { get; } = TestPorts.NextEndpoint();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Plane.Dispose();
         Files.Dispose();
         await A.DisposeAsync();
         await B.DisposeAsync();
+        CleanUp();
         Assert.Empty(Plane.Faults.Take());
+    }
+
+    /// <summary>Releases a subclass's resources. xunit does not call <c>Dispose</c> on a class that has <c>DisposeAsync</c>.</summary>
+    protected virtual void CleanUp()
+    {
     }
 
     private protected static ServerPool PoolOf(BackendSettings backend) => PoolBuilder.Build(

@@ -124,7 +124,7 @@ public sealed class StalledPartTests : WorkerTest
         await Poll.UntilAsync(() => new FileInfo(log).Length > 0);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Hung_log_disk_fails_only_the_reopening()
     {
         Needs.Fuse();
@@ -139,7 +139,7 @@ public sealed class StalledPartTests : WorkerTest
         Assert.Equal("app", await GetAsync());
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Map_on_a_hung_disk_fails_only_the_settings_that_name_it()
     {
         Needs.Fuse();

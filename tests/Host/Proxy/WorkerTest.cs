@@ -36,9 +36,9 @@ public abstract class WorkerTest : IAsyncLifetime
 
     private protected IPEndPoint Endpoint { get; } = TestPorts.NextEndpoint();
 
-    public Task InitializeAsync() => Proxy.Started;
+    public async ValueTask InitializeAsync() => await Proxy.Started;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Proxy.Dispose();
         Files.Dispose();

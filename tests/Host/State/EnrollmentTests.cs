@@ -15,7 +15,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace HaActors.Host.Tests.State;
 
 /// <summary>The node h1 has a revision with weight 2, and a peer h2. Its own file has weight 1.</summary>
-public sealed class EnrollmentTests : IAsyncLifetime, IDisposable
+public sealed class EnrollmentTests : IAsyncLifetime
 {
     private static readonly KnownMember Own = new("h1", "10.77.0.11:4051"), Peer = new("h2", "10.77.0.12:4051");
 
@@ -25,7 +25,7 @@ public sealed class EnrollmentTests : IAsyncLifetime, IDisposable
 
     private RolloutCluster.Node Node => _cluster.Nodes[0];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await _cluster.ApplyAsync(2);
         // As release 0.4 stores it.
@@ -37,9 +37,11 @@ public sealed class EnrollmentTests : IAsyncLifetime, IDisposable
         File.WriteAllText(Node.OwnFile, RolloutCluster.Shared(1));
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose() => _cluster.Dispose();
+    public ValueTask DisposeAsync()
+    {
+        _cluster.Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     [Fact]
     public void Rewritten_file_keeps_the_revision_name_port_key_and_members()

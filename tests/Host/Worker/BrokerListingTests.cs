@@ -116,12 +116,12 @@ public sealed class BrokerListingTests : IDisposable, IMemoryRoom
         Assert.NotNull((await ListAsync(store)).Page);
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Release")]
     public async Task Folder_is_listed_whole_up_to_the_limit_and_refused_beyond_it()
     {
         // A disk would take several times as long.
-        Skip.IfNot(Directory.Exists("/dev/shm"), "needs /dev/shm");
+        Assert.SkipUnless(Directory.Exists("/dev/shm"), "needs /dev/shm");
         var large = _site with { Root = Directory.CreateDirectory($"/dev/shm/haactors-test-{Guid.NewGuid()}").FullName };
         _broker.Grants.Set("large", new BrokerGrants([], [large]));
         try

@@ -14,7 +14,7 @@ public sealed class ListenerOwnerTests
 
     private static readonly FrontendSettings Frontend = new("www", [], "app", 1, new TrafficTimeouts(default, default, default));
 
-    [SkippableFact]
+    [Fact]
     public void Other_program_of_root_cannot_share_a_port()
     {
         Needs.NetworkNamespaces();
@@ -25,7 +25,7 @@ public sealed class ListenerOwnerTests
         FileDescriptor.CloseAll(sockets);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Inherited_listener_of_root_shares_its_port_with_the_node_only()
     {
         Needs.NetworkNamespaces();

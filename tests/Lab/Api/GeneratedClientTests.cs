@@ -47,7 +47,7 @@ public sealed class GeneratedClientTests
         }
         """;
 
-    [SkippableFact]
+    [Fact]
     public void Generated_client_drains_a_node_adds_a_server_and_applies_a_configuration()
     {
         // A rollout watches each node for as long as its checks may take, and cannot change the timers of the cluster.

@@ -14,7 +14,7 @@ public sealed class PreviousReleaseTests
 {
     private const string Vip = UpgradeSite.Vip;
 
-    [SkippableFact]
+    [Fact]
     public void Cluster_upgrades_node_by_node()
     {
         var previous = Programs.FindPreviousRelease();
@@ -28,7 +28,7 @@ public sealed class PreviousReleaseTests
             Upgrade.Addresses);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Running_node_upgrades_in_place_and_keeps_its_connections_and_commands()
     {
         var previous = Programs.FindPreviousRelease();

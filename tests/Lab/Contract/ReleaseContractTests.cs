@@ -31,12 +31,12 @@ public sealed class ReleaseContractTests
     public void Every_released_key_command_and_switch_still_exists() =>
         AssertOffered(ReadContract(Release).Where(line => !KindsOfARunningNode.Contains(KindOf(line))), ListDeclaredNames());
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Gate")]
     public void Running_node_shows_every_released_route_JSON_key_metric_and_generated_name() => CheckRunningNode(Release);
 
     /// <summary>The backup is that of a node whose files were all in /srv. Its keys were made for this test.</summary>
-    [SkippableTheory]
+    [Theory]
     [InlineData("0.3")]
     [InlineData("0.4")]
     [InlineData("0.5")]

@@ -1,5 +1,4 @@
 using HaActors.Lab.Tests.Worker;
-using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Contract;
 
@@ -8,7 +7,7 @@ namespace HaActors.Lab.Tests.Contract;
 [Trait("Tier", "Release")]
 public sealed class ReleaseRoundTripTests(ITestOutputHelper log)
 {
-    [SkippableFact]
+    [Fact]
     public async Task Cluster_upgrades_and_goes_back_without_a_loss()
     {
         var earlier = Programs.FindPreviousRelease();

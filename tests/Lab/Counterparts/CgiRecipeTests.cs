@@ -17,11 +17,11 @@ public sealed class CgiRecipeTests
     private static readonly string[] Needed =
         ["/usr/sbin/fcgiwrap", "/usr/lib/cgit/cgit.cgi", "/usr/share/gitweb/gitweb.cgi", "/usr/sbin/smokeping"];
 
-    [SkippableFact]
+    [Fact]
     public async Task Pages_have_their_assets_and_links_while_a_clone_runs()
     {
         BrowserSession.Require();
-        Skip.IfNot(Needed.All(File.Exists), "needs fcgiwrap, cgit, gitweb and Smokeping: ./ha test counterparts installs them");
+        Assert.SkipUnless(Needed.All(File.Exists), "needs fcgiwrap, cgit, gitweb and Smokeping: ./ha test counterparts installs them");
         using var site = new CounterpartSite();
         var folder = StartPrograms(site);
         using var clone = Start(

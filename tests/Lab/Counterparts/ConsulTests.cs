@@ -9,7 +9,7 @@ public sealed class ConsulTests
 {
     private const string Api = "http://127.0.0.1:8500/v1";
 
-    [SkippableFact]
+    [Fact]
     public void Instances_become_servers_despite_an_unresolvable_one_and_a_service_that_exceeds_a_response()
     {
         using var site = new CounterpartSite();

@@ -26,7 +26,7 @@ internal sealed class CounterpartSite : IDisposable
     public static string Installed(string program)
     {
         var path = Path.GetFullPath($"../counterparts/bin/{program}", Programs.Folder);
-        Skip.IfNot(File.Exists(path), $"needs {path}: ./ha test counterparts installs it");
+        Assert.SkipUnless(File.Exists(path), $"needs {path}: ./ha test counterparts installs it");
         return path;
     }
 

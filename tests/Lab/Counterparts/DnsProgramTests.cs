@@ -16,7 +16,7 @@ public sealed class DnsProgramTests
 
     private static string Folder => LabNetwork.StateFolder;
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("nsupdate", false)]
     [InlineData("nsupdate", true)]
     [InlineData("lexicon", true)]
@@ -52,7 +52,7 @@ public sealed class DnsProgramTests
             "-w", "%{http_code}", $"https://{host}.example.test/").Output;
     }
 
-    [SkippableFact]
+    [Fact]
     public void Nsupdate_changes_records_by_value_and_reports_failures()
     {
         using var hosts = LabFixture.Hosts(("dns", $"{DnsAddress}/24"));
@@ -69,7 +69,7 @@ public sealed class DnsProgramTests
         Assert.Contains("BADSIG", Run(1, [.. program, "present", Name, "a"]));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Cloudflare_finds_the_nearest_zone_and_changes_records_by_value_and_reports_failures()
     {
         using var hosts = LabFixture.Hosts(("dns", $"{DnsAddress}/24"));
@@ -89,7 +89,7 @@ public sealed class DnsProgramTests
         Assert.Equal("Cloudflare: Invalid access token (9109), for GET zones", Run(1, [.. program, "present", Name, "a"]));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Lexicon_changes_records_by_value_over_http_and_reports_failures_without_the_token()
     {
         using var hosts = LabFixture.Hosts(("dns", $"{DnsAddress}/24"));

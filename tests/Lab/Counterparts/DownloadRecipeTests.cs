@@ -13,11 +13,11 @@ public sealed class DownloadRecipeTests
 {
     private const string Puma = "/usr/bin/puma";
 
-    [SkippableFact]
+    [Fact]
     public async Task Rails_has_its_assets_and_the_node_sends_its_files()
     {
         BrowserSession.Require();
-        Skip.IfNot(File.Exists(Puma), "needs Rails and Puma: ./ha test counterparts installs them");
+        Assert.SkipUnless(File.Exists(Puma), "needs Rails and Puma: ./ha test counterparts installs them");
         using var site = new CounterpartSite();
         var folder = StartShop(site);
         await using var browser = await OpenAsync(site, "shop");
@@ -38,7 +38,7 @@ public sealed class DownloadRecipeTests
         Await($"X-Accel-Redirect names {folder}/shop/config.ru, which is outside", () => site.Node.Pbm("lb", "errors").Output);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Last_entry_of_a_large_listing_can_be_opened()
     {
         BrowserSession.Require();

@@ -16,7 +16,7 @@ public sealed class ExampleTests
     private const string Curl = "curl -fsS --max-time 30", PebbleProgram = "/usr/bin/pebble";
     private const string Pages = "ha.admin.http.bind = \"127.0.0.1:9000\"";
 
-    [SkippableFact]
+    [Fact]
     public void Mail_ring_serves_mail_with_TLS_and_webmail_on_every_address()
     {
         Require(MailServer.Postfix, MailServer.Dovecot, "/usr/lib/dovecot/pop3", "/usr/lib/dovecot/lmtp", PebbleProgram);
@@ -61,7 +61,7 @@ public sealed class ExampleTests
         Run("client", "test -e notified; openssl x509 -noout -checkhost mail.example.com -in exported/combined.pem | grep 'does match'");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Carp_pair_balances_HTTP_and_has_a_statistics_page()
     {
         Require("/usr/bin/tcpdump");
@@ -76,7 +76,7 @@ public sealed class ExampleTests
         Assert.Contains("10.77.0.22:8080", Run("h2", $"{Curl} http://127.0.0.1:9000/"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Pair_returns_its_address_home_and_mails_a_clean_stop()
     {
         Require("/usr/sbin/smtp-sink");
@@ -94,7 +94,7 @@ public sealed class ExampleTests
         site.Cluster.Await("h1 has the address again", () => site.AwaitOwner(Vip) == site.Node);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Cluster_balances_Postfix_with_the_address_of_the_client_and_routes_HTTP()
     {
         Require(MailServer.Postfix, MailServer.Dovecot, "/usr/sbin/smtp-sink");
@@ -123,7 +123,7 @@ public sealed class ExampleTests
         Assert.Contains("401", Try("h1", $"{Curl} http://127.0.0.1:9000/").Error);
     }
 
-    [SkippableFact]
+    [Fact]
     public void All_nodes_serve_HTTPS_on_one_address()
     {
         Require(PebbleProgram);

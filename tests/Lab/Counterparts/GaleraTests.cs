@@ -16,10 +16,10 @@ public sealed class GaleraTests : IDisposable
 
     private int Logins => _pool.Sum(session => session.Logins);
 
-    [SkippableFact]
+    [Fact]
     public void Only_one_server_gets_writes_through_a_backup_a_partition_a_return_and_a_state_transfer()
     {
-        Skip.IfNot(File.Exists(GaleraServer.Library), "needs Galera: ./ha test counterparts installs it");
+        Assert.SkipUnless(File.Exists(GaleraServer.Library), "needs Galera: ./ha test counterparts installs it");
         var hosts = _servers.Select(server => (server.Name, $"{server.Address}/24"));
         using var lab = LabFixture.Hosts(_cluster, [(Client, "10.77.0.50/24"), .. hosts]);
         var (first, second, third) = (_servers[0], _servers[1], _servers[2]);
@@ -63,7 +63,7 @@ public sealed class GaleraTests : IDisposable
         Assert.Equal(logins, Logins);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Backup_moves_the_writer_only_if_its_writes_wait()
     {
         (string Statements, bool BlocksWrites)[] backups =
@@ -73,7 +73,7 @@ public sealed class GaleraTests : IDisposable
             ("SET GLOBAL wsrep_desync = ON; LOCK TABLES shop.stock READ", true),
             ("SET GLOBAL wsrep_desync = ON; START TRANSACTION WITH CONSISTENT SNAPSHOT", false),
         ];
-        Skip.IfNot(File.Exists(GaleraServer.Library), "needs Galera: ./ha test counterparts installs it");
+        Assert.SkipUnless(File.Exists(GaleraServer.Library), "needs Galera: ./ha test counterparts installs it");
         var hosts = _servers.Select(server => (server.Name, $"{server.Address}/24"));
         using var lab = LabFixture.Hosts(_cluster, [(Client, "10.77.0.50/24"), .. hosts]);
         StartServersAndNodes();

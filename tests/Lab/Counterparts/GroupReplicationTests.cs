@@ -25,7 +25,7 @@ public sealed class GroupReplicationTests
         }
         """;
 
-    [SkippableFact]
+    [Fact]
     public void Writes_follow_the_primary_and_reads_reach_only_a_current_member()
     {
         using var site = new CounterpartSite();

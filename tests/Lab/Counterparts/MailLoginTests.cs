@@ -17,7 +17,7 @@ public sealed class MailLoginTests
     private static readonly string[] Servers = ["s1", "s2"];
     private static readonly string NewestTree = Path.GetFullPath("../dovecot-2.4", Programs.Folder);
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("2.3")]
     [InlineData("2.4")]
     public void Clients_read_their_mail_at_the_one_server_of_their_user(string version)

@@ -23,10 +23,10 @@ public sealed class MariadbPairTests : IDisposable
 
     private LabNode Owner => _cluster.Nodes.Single(node => LabNetwork.ReadAddresses(node.Name).Contains(Vip));
 
-    [SkippableFact]
+    [Fact]
     public void No_write_reaches_a_server_that_is_behind()
     {
-        Skip.IfNot(File.Exists(Client), $"needs {Client}: ./ha test counterparts installs it");
+        Assert.SkipUnless(File.Exists(Client), $"needs {Client}: ./ha test counterparts installs it");
         using var hosts = LabFixture.Hosts(_cluster, ("c", "10.77.0.50/24"), ("db1", "10.77.0.21/24"), ("db2", "10.77.0.22/24"));
         StartPair();
         Array.ForEach(_cluster.Nodes, node => node.UseStateFolder());

@@ -9,10 +9,10 @@ public sealed class MariadbTests
 {
     private const string Client = "/usr/bin/mariadb";
 
-    [SkippableFact]
+    [Fact]
     public void Named_connection_decides_the_lag_until_there_is_a_default_one()
     {
-        Skip.IfNot(File.Exists(Client), $"needs {Client}: ./ha test counterparts installs it");
+        Assert.SkipUnless(File.Exists(Client), $"needs {Client}: ./ha test counterparts installs it");
         using var site = new CounterpartSite();
         StartServer(3306);
         StartServer(3307);

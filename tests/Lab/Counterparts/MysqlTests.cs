@@ -8,7 +8,7 @@ public sealed class MysqlTests
 {
     private const string Checks = "ha.check-defaults { type = mysql, inter = 300ms, timeout = 20s, outlast-inter = true }";
 
-    [SkippableFact]
+    [Fact]
     public void Checks_cause_no_handshake_errors_and_accepted_ones_leave_no_trace()
     {
         using var site = new CounterpartSite();
@@ -47,7 +47,7 @@ public sealed class MysqlTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public void Replica_with_a_cut_link_fails_max_lag_while_it_still_reports_no_lag()
     {
         using var site = new CounterpartSite();

@@ -32,7 +32,7 @@ public sealed class Oauth2ProxyTests
         http.server.ThreadingHTTPServer(("127.0.0.1", 8080), Handler).serve_forever()
         """;
 
-    [SkippableFact]
+    [Fact]
     public void Guide_covers_the_login_the_refresh_of_a_split_cookie_and_the_logout()
     {
         using var site = new CounterpartSite();

@@ -9,7 +9,7 @@ public sealed class PgBouncerTests
 {
     private const string Program = "/usr/sbin/pgbouncer";
 
-    [SkippableFact]
+    [Fact]
     public async Task Server_that_requires_tls_passes_without_a_login_and_with_a_login_over_tls()
     {
         using var pgbouncer = RealService.Prepare(Program, "pgbouncer");

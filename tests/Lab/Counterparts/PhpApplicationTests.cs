@@ -17,11 +17,11 @@ public sealed class PhpApplicationTests
 {
     private const string Blog = "blog.example.com", Mail = "webmail.example.com", Vip = "10.77.0.101";
 
-    [SkippableFact]
+    [Fact]
     public async Task User_logs_in_uploads_and_follows_a_pretty_url_through_a_restart_of_fpm_and_a_move()
     {
         BrowserSession.Require();
-        Skip.IfNot(
+        Assert.SkipUnless(
             Directory.Exists("/usr/share/wordpress") && Directory.Exists("/usr/share/roundcube"),
             "needs WordPress and Roundcube: ./ha test counterparts installs them");
         using var cluster = LabCluster.Numbered(Programs.Folder, 2);

@@ -10,11 +10,11 @@ namespace HaActors.Lab.Tests.Counterparts;
 [Trait("Tier", "Release")]
 public sealed class PhpRecipeTests
 {
-    [SkippableFact]
+    [Fact]
     public void Pages_and_their_assets_load_and_private_files_do_not()
     {
         string[] packages = ["mediawiki", "dokuwiki", "phpmyadmin"];
-        Skip.IfNot(
+        Assert.SkipUnless(
             packages.All(name => Directory.Exists($"/usr/share/{name}")),
             "needs MediaWiki, DokuWiki and phpMyAdmin: ./ha test counterparts installs them");
         using var site = new CounterpartSite();

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using HaActors.Lab.Network;
 using HaActors.Tests.Shared;
-using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Counterparts;
 
@@ -20,7 +19,7 @@ public sealed class PrivateHttpsTests(ITestOutputHelper log)
 
     private static string[] Config => ["--config", $"{Disk}/node.conf"];
 
-    [SkippableFact]
+    [Fact]
     public void Clients_accept_both_nodes_after_a_join_and_after_a_restore_from_the_node_that_joined()
     {
         using var hosts = LabFixture.Hosts(("a", $"{A}/24"), ("b", $"{B}/24"), ("client", "10.77.0.2/24"));

@@ -40,7 +40,7 @@ internal sealed class RecipeSite : IDisposable
     public static void Require(params string[] files)
     {
         var missing = Array.FindAll(files, file => !File.Exists(Path.Combine(CondaPrograms, file)));
-        Skip.If(missing.Length > 0, $"needs {string.Join(", ", missing)}: ./ha test counterparts installs them");
+        Assert.SkipWhen(missing.Length > 0, $"needs {string.Join(", ", missing)}: ./ha test counterparts installs them");
     }
 
     public static string PathOf(string name) => CounterpartSite.PathOf(name);

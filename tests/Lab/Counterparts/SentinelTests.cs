@@ -8,7 +8,7 @@ namespace HaActors.Lab.Tests.Counterparts;
 [Trait("Tier", "Release")]
 public sealed class SentinelTests
 {
-    [SkippableFact]
+    [Fact]
     public void No_write_reaches_the_old_primary_when_it_returns_after_a_failover()
     {
         using var site = new CounterpartSite();
@@ -64,7 +64,7 @@ public sealed class SentinelTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public void Node_that_missed_a_failover_learns_of_it_from_its_peer_and_keeps_it_through_a_restart()
     {
         using var site = new CounterpartSite();
@@ -104,7 +104,7 @@ public sealed class SentinelTests
             Await($"^{states}$", () => Column(node, "lb", "state"), meanwhile);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Sentinel_is_queried_with_tls_and_its_own_login()
     {
         using var site = new CounterpartSite();

@@ -11,7 +11,7 @@ public sealed class ServiceRecipeTests
 {
     private const string MainVip = $"ha.vips.main.addresses = [\"{Vip}/24\"]\n";
 
-    [SkippableFact]
+    [Fact]
     public void Mosquitto_subscriber_follows_the_publishers_to_the_backup_and_back()
     {
         Require("/usr/sbin/mosquitto", "/usr/bin/mosquitto_sub");
@@ -43,7 +43,7 @@ public sealed class ServiceRecipeTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public void Kubernetes_API_passes_its_check_with_and_without_anonymous_access()
     {
         Require("kube-apiserver", "/usr/bin/etcd");
@@ -73,7 +73,7 @@ public sealed class ServiceRecipeTests
             """);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Unbound_replies_from_the_VIP_which_leaves_a_node_whose_resolver_has_ended()
     {
         Require("/usr/sbin/unbound", "/usr/bin/dig");
@@ -105,7 +105,7 @@ public sealed class ServiceRecipeTests
             AwaitSuccess("client", $"for mode in +notcp +tcp; do dig +short $mode @10.77.0.53 who.test TXT | grep {from.Name}; done");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Fail2ban_bans_and_releases_a_client()
     {
         Require("/usr/bin/fail2ban-server");
@@ -145,7 +145,7 @@ public sealed class ServiceRecipeTests
         AwaitSuccess("client", visit);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Certbot_moves_the_VIP_for_its_validation_and_its_renewal_needs_no_reload()
     {
         Require("/usr/bin/certbot", "/usr/bin/pebble");

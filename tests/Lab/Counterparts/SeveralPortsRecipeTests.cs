@@ -10,7 +10,7 @@ public sealed class SeveralPortsRecipeTests
 {
     private const string Page = "several-ports";
 
-    [SkippableFact]
+    [Fact]
     public void Vsftpd_login_keeps_transferring_after_a_move_of_the_VIP()
     {
         Require("/usr/sbin/vsftpd", "/usr/bin/lftp");
@@ -46,7 +46,7 @@ public sealed class SeveralPortsRecipeTests
         AwaitSuccess("client", "cat lftp.log; cmp after files/data");
     }
 
-    [SkippableFact]
+    [Fact]
     public void FreeRadius_gets_the_login_and_the_accounting_of_a_client_on_one_server_until_that_ends()
     {
         Require("/usr/sbin/freeradius", "/usr/bin/radclient");
@@ -105,7 +105,7 @@ public sealed class SeveralPortsRecipeTests
         AwaitSuccess("client", $"{LogIn} | grep from-{spare}");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Coturn_relays_to_a_peer_through_either_node()
     {
         Require("/usr/bin/turnserver", "/usr/bin/turnutils_uclient");

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using HaActors.Lab.Network;
-using Xunit.Abstractions;
 using static HaActors.Lab.Tests.Counterparts.CounterpartSite;
 
 namespace HaActors.Lab.Tests.Counterparts;
@@ -18,7 +17,7 @@ public sealed class SwitchoverTests(ITestOutputHelper output)
         ha.backends.primary { check.role = primary, servers { db1.address = "{{First}}:7001", db2.address = "{{Second}}:7001" } }
         """;
 
-    [SkippableFact]
+    [Fact]
     public void Writes_follow_Sentinel_through_a_switchover_and_a_crash_and_outlast_it()
     {
         using var site = new CounterpartSite();
@@ -44,10 +43,10 @@ public sealed class SwitchoverTests(ITestOutputHelper output)
         static string Sentinel(string command) => Run("redis-cli", "-p", "26379", "sentinel", command, "mymaster");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Writes_follow_Patroni_through_a_switchover_and_its_death_beside_a_running_primary()
     {
-        Skip.IfNot(File.Exists("/usr/bin/patroni") && File.Exists("/usr/bin/etcd"), "needs Debian packages patroni and etcd-server");
+        Assert.SkipUnless(File.Exists("/usr/bin/patroni") && File.Exists("/usr/bin/etcd"), "needs Debian packages patroni and etcd-server");
         using var site = new CounterpartSite();
         using var etcd = Start("etcd", "env", "-i", "/usr/bin/etcd", "--data-dir", PathOf("etcd"), "--enable-v2");
         using var first = StartPatroni("db1", First, takesReads: true);

@@ -26,11 +26,11 @@ public sealed class WebApplicationTests
 
     private static readonly string NodeRed = Path.GetFullPath("../applications/node_modules/node-red/red.js", Programs.Folder);
 
-    [SkippableFact]
+    [Fact]
     public async Task User_logs_in_uploads_and_keeps_each_WebSocket_through_a_reload_and_a_move()
     {
         BrowserSession.Require();
-        Skip.IfNot(File.Exists(Jupyter) && File.Exists(NodeRed), "needs Jupyter and Node-RED: ./ha test counterparts installs them");
+        Assert.SkipUnless(File.Exists(Jupyter) && File.Exists(NodeRed), "needs Jupyter and Node-RED: ./ha test counterparts installs them");
         using var cluster = LabCluster.Numbered(Programs.Folder, 2);
         using var hosts = LabFixture.Hosts(cluster, ("client", "10.77.0.1/24"), ("apps", $"{Server}/24"));
         using var ca = new TestCa();

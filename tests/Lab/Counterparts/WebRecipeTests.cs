@@ -10,7 +10,7 @@ public sealed class WebRecipeTests
 {
     private const string Django = "/usr/lib/python3/dist-packages/django/__init__.py";
 
-    [SkippableFact]
+    [Fact]
     public void Django_with_gunicorn_accepts_a_login_over_HTTPS_and_has_its_static_files()
     {
         Require(Django, "/usr/bin/gunicorn");
@@ -24,7 +24,7 @@ public sealed class WebRecipeTests
         Run("client", "curl -fsS https://django.example.com/static/admin/css/base.css | cmp - static/admin/css/base.css");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Uwsgi_with_an_HTTP_socket_loses_no_request_and_gets_chunked_uploads()
     {
         Require(Django, "/usr/bin/uwsgi-core", "/usr/lib/uwsgi/plugins/python3_plugin.so");
@@ -39,7 +39,7 @@ public sealed class WebRecipeTests
         Assert.Equal("2000000", Run("client", "head -c 2000000 /dev/zero | curl -fsS --http1.1 -T - https://uwsgi.example.com/size"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Gitea_accepts_a_large_push_and_logs_the_address_of_the_client()
     {
         Require("gitea", "/usr/bin/git");
@@ -80,7 +80,7 @@ public sealed class WebRecipeTests
         CounterpartSite.Await($"/explore/repos for {ClientAddress}", () => CounterpartSite.LogOf("s1-3000"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Subversion_in_Apache_commits_and_branches()
     {
         Require("/usr/bin/svn", "/usr/sbin/apache2", "/usr/lib/apache2/modules/mod_dav_svn.so");
@@ -115,7 +115,7 @@ public sealed class WebRecipeTests
             """);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Minio_accepts_signed_uploads_in_parts_and_a_login_to_its_console()
     {
         Require("minio", "mc");

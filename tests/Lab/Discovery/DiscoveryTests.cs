@@ -16,10 +16,10 @@ public sealed class DiscoveryTests
 
     private static string SocketFile => Path.Combine(LabNetwork.StateFolder, "stats.sock");
 
-    [SkippableFact]
+    [Fact]
     public void Servers_are_discovered_from_SRV_records_and_the_last_list_survives_a_DNS_outage_and_a_restart()
     {
-        Skip.IfNot(File.Exists("/usr/sbin/dnsmasq"), "needs dnsmasq: Debian package dnsmasq-base");
+        Assert.SkipUnless(File.Exists("/usr/sbin/dnsmasq"), "needs dnsmasq: Debian package dnsmasq-base");
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
         // More records than fit in a UDP response.
         using var dns = Dnsmasq(["8081,1,1000", .. Enumerable.Range(9000, 59).Select(port => $"{port},2,128")]);
@@ -40,7 +40,7 @@ public sealed class DiscoveryTests
         Poll.Until(() => StatusHas(node, "found no server") && Fetch() is null, "an empty answer empties the backend");
     }
 
-    [SkippableFact]
+    [Fact]
     public void No_request_fails_while_a_list_of_1000_servers_changes_ten_times_a_second()
     {
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
@@ -69,7 +69,7 @@ public sealed class DiscoveryTests
         Assert.Empty(load.Stop().Errors);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Added_server_survives_a_restart_and_is_drained_before_its_removal()
     {
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));

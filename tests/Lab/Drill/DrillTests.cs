@@ -7,7 +7,7 @@ namespace HaActors.Lab.Tests.Drill;
 /// <summary><c>pbm vip drill</c> on real nodes.</summary>
 public sealed class DrillTests
 {
-    [SkippableFact]
+    [Fact]
     public void Failover_drill_keeps_connections_detects_a_firewalled_backup_and_restores_owners_and_pins()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2);

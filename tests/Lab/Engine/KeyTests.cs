@@ -8,7 +8,7 @@ public sealed class KeyTests
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
-    [SkippableFact]
+    [Fact]
     public void Node_without_the_cluster_key_is_rejected()
     {
         using var cluster = ClusterUnderTest.Start(own: _ => KeySetting(Key("own.key")));

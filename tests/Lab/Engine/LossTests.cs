@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace HaActors.Lab.Tests.Engine;
 
 /// <summary>Tests packet loss without a partition.</summary>
@@ -11,7 +9,7 @@ public sealed class LossTests(ITestOutputHelper output)
     /// TCP retransmits within 200 ms. It takes five consecutive losses (one packet in 100000) to silence a peer for longer than the
     /// tolerated pause plus down-after.
     /// </summary>
-    [SkippableFact]
+    [Fact]
     public void Ten_percent_packet_loss_removes_no_node()
     {
         using var cluster = ClusterUnderTest.Start("down-after = 3s");
@@ -26,7 +24,7 @@ public sealed class LossTests(ITestOutputHelper output)
     /// <summary>
     /// At this loss rate TCP stalls for seconds. A node may be removed, but a single cluster of three must form afterwards.
     /// </summary>
-    [SkippableFact]
+    [Fact]
     public void Cluster_recovers_after_thirty_percent_packet_loss()
     {
         using var cluster = ClusterUnderTest.Start("down-after = 3s");

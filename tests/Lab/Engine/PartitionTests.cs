@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace HaActors.Lab.Tests.Engine;
 
 /// <summary>
@@ -11,7 +9,7 @@ public sealed class PartitionTests(ITestOutputHelper output)
 {
     private const string Timing = "down-after = 3s";
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void One_way_packet_loss_counts_as_a_partition(bool incoming)

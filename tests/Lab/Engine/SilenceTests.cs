@@ -1,12 +1,10 @@
-using Xunit.Abstractions;
-
 namespace HaActors.Lab.Tests.Engine;
 
 /// <summary>Tests peers that go silent without leaving the cluster and return before they are removed.</summary>
 public sealed class SilenceTests(ITestOutputHelper output)
 {
     /// <summary>The peers still have open connections to the dead process. The new process has the same address and port.</summary>
-    [SkippableFact]
+    [Fact]
     public void Peer_killed_without_closing_its_connections_rejoins()
     {
         using var cluster = ClusterUnderTest.Start();
@@ -21,7 +19,7 @@ public sealed class SilenceTests(ITestOutputHelper output)
         Assert.DoesNotContain(cluster.Nodes, ClusterUnderTest.WasRemoved);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Killed_process_is_removed_without_waiting_for_down_after()
     {
         using var cluster = ClusterUnderTest.Start("down-after = 1h");
@@ -32,7 +30,7 @@ public sealed class SilenceTests(ITestOutputHelper output)
     /// <summary>
     /// The connections either survive through retransmission or are replaced. In both cases the members become reachable again.
     /// </summary>
-    [SkippableFact]
+    [Fact]
     public void Partition_shorter_than_down_after_removes_no_node()
     {
         using var cluster = ClusterUnderTest.Start();

@@ -15,7 +15,7 @@ public sealed class TlsTests : IDisposable
 
     private readonly TestCa _authority = new();
 
-    [SkippableFact]
+    [Fact]
     public void Cluster_traffic_contains_no_plaintext()
     {
         using var cluster = Start();
@@ -23,7 +23,7 @@ public sealed class TlsTests : IDisposable
         Assert.All(["akka", "system", "user", "cluster", "10.77.0.1"], word => Assert.DoesNotContain(word, wire));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(true, "its certificate must be issued by a CA in")]
     [InlineData(false, "the peer does not use TLS")]
     public void Node_without_a_trusted_certificate_is_rejected(bool hasCertificate, string cause)
@@ -48,7 +48,7 @@ public sealed class TlsTests : IDisposable
     }
 
     /// <summary>Akka shuts a node down if the handshake of one of its outgoing connections fails.</summary>
-    [SkippableFact]
+    [Fact]
     public void Seed_with_an_untrusted_certificate_does_not_remove_other_nodes()
     {
         using var cluster = Start();
@@ -75,7 +75,7 @@ public sealed class TlsTests : IDisposable
     }
 
     /// <summary>A certificate is valid for one address only.</summary>
-    [SkippableFact]
+    [Fact]
     public void Certificate_of_another_node_is_rejected_by_address_verification()
     {
         using var cluster = Start();

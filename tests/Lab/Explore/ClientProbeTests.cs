@@ -9,7 +9,7 @@ namespace HaActors.Lab.Tests.Explore;
 
 public sealed class ClientProbeTests
 {
-    [SkippableFact]
+    [Fact]
     public void Timed_out_connection_counts_as_lost_shortly_after_its_unanswered_request_was_sent()
     {
         using var hosts = LabFixture.Hosts(("a", $"{Vip}/24"));

@@ -22,12 +22,12 @@ public sealed class ExplorerTests(ExplorerTests.Runs runs) : IClassFixture<Explo
 
     public static TheoryData<string> Names => [.. Schedules.Select(schedule => schedule.Name)];
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Names))]
     public async Task Fault_injection_schedule_violates_no_invariant(string name)
     {
         LabFixture.Require();
-        Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
+        Assert.SkipUnless(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
         Programs.Find("haactors");
 
         var schedule = Schedules.Single(each => each.Name == name);

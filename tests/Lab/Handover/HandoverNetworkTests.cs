@@ -19,7 +19,7 @@ public sealed class HandoverNetworkTests
 
     private static readonly TimeSpan Lifetime = HandoverSite.Lifetime;
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("10.77.0.101/24")]
     [InlineData("fd77::101/64")]
     [Trait("Tier", "Gate")]
@@ -44,7 +44,7 @@ public sealed class HandoverNetworkTests
     }
 
     /// <summary>Clients reuse their ports, within seconds if they are behind NAT.</summary>
-    [SkippableTheory]
+    [Theory]
     [InlineData("10.77.0.101/24")]
     [InlineData("fd77::101/64")]
     public void Connection_on_a_reused_client_port_stays_on_its_node_when_its_slot_moves_back(string address)
@@ -65,7 +65,7 @@ public sealed class HandoverNetworkTests
     }
 
     /// <summary>The silent node may only have been slow, in which case it keeps its connections.</summary>
-    [SkippableFact]
+    [Fact]
     public void Node_that_takes_over_the_slots_of_an_unresponsive_node_serves_new_connections()
     {
         using var site = new HandoverSite("10.77.0.101/24");
@@ -83,7 +83,7 @@ public sealed class HandoverNetworkTests
     }
 
     /// <summary>The address returns to a node that still forwards packets of unknown connections.</summary>
-    [SkippableFact]
+    [Fact]
     public void Connection_on_a_reused_client_port_stays_on_its_node_when_the_vip_moves_back()
     {
         using var site = new HandoverSite("10.77.0.101/24");
@@ -98,7 +98,7 @@ public sealed class HandoverNetworkTests
         Assert.Equal(["h2", "h3"], new[] { second, third }.Select(site.QueryServerName));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Previous_owner_does_not_answer_ARP_for_a_vip_that_it_is_draining()
     {
         using var site = new HandoverSite("10.77.0.101/24");
@@ -107,7 +107,7 @@ public sealed class HandoverNetworkTests
         Assert.Equal(TimeSpan.Zero, arp.Stop().Longest);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Aborted_handover_resets_remaining_connections()
     {
         using var site = new HandoverSite("10.77.0.101/24");
@@ -119,7 +119,7 @@ public sealed class HandoverNetworkTests
         Assert.Equal(SocketError.ConnectionReset, reset.SocketErrorCode);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void Kernel_state_removed_externally_is_restored_and_reported(bool ownsTables)
@@ -140,7 +140,7 @@ public sealed class HandoverNetworkTests
         Assert.Equal("h1", site.QueryServerName(client));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Rejected_spread_is_reported_with_the_versions_until_it_is_stopped()
     {
         using var site = new HandoverSite("10.77.0.101/24");
@@ -155,7 +155,7 @@ public sealed class HandoverNetworkTests
         Assert.Null(site.Rejections["spread of VIP web"]);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Killed_owner_does_not_reset_connections_of_another_node()
     {
         using var site = new HandoverSite("10.77.0.101/32");
@@ -179,7 +179,7 @@ public sealed class HandoverNetworkTests
         program.Kill();
     }
 
-    [SkippableFact]
+    [Fact]
     public void Next_start_removes_leftovers_of_a_crashed_process()
     {
         using var site = new HandoverSite("10.77.0.101/24", ownsTables: false);

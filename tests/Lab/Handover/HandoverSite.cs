@@ -38,7 +38,7 @@ internal sealed class HandoverSite : IDisposable
         _driftEvents.Lost += Losses.Enqueue;
         _driftEvents.FeatureChecked += (feature, error) => Rejections[feature.Name] = error;
         LabFixture.Require();
-        Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
+        Assert.SkipUnless(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
         _address = address;
         _network = LabFixture.Hosts(
             ("client", "10.77.0.1/24"), ("h1", "10.77.0.11/24"), ("h2", "10.77.0.12/24"), ("h3", "10.77.0.13/24"),

@@ -19,7 +19,7 @@ public sealed class NetworkProfileTests
 
     public static TheoryData<string> Families => [V4, V6];
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Families))]
     public void Copy_that_a_peer_without_the_vip_routes_back_counts_as_returned(string vip)
     {
@@ -33,7 +33,7 @@ public sealed class NetworkProfileTests
         Assert.InRange(ReadCopies(), 4, 20);
     }
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Families))]
     public void Sole_owner_needs_no_peer_until_another_node_advertises_the_vip(string vip)
     {
@@ -53,7 +53,7 @@ public sealed class NetworkProfileTests
         Assert.NotEqual(0, ReadCopies());
     }
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Families))]
     public void Silent_peer_delays_no_client_with_a_syn_cookie_and_keeps_its_own_connection(string vip)
     {
@@ -72,7 +72,7 @@ public sealed class NetworkProfileTests
         Assert.Equal(2, old.Receive(new byte[2]));
     }
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Families))]
     public void Third_node_passes_segments_between_two_that_are_cut_off_from_each_other(string vip)
     {
@@ -86,7 +86,7 @@ public sealed class NetworkProfileTests
         Assert.Equal("h1", site.QueryServerName(old));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(V4, "ip saddr != 10.77.0.12")]
     [InlineData(V6, "ip6 saddr != fd77::12")]
     public void Probe_returns_only_from_a_peer_whose_port_does_not_filter_sources(string vip, string filter)
@@ -103,7 +103,7 @@ public sealed class NetworkProfileTests
         Assert.Equal([false, true], new[] { "h2", "h3" }.Select(host => result.Probes[new RelayPath("eth0", site.MacOf(host))]));
     }
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Families))]
     public void Socket_in_time_wait_does_not_hide_the_connection_on_another_node(string vip)
     {
@@ -123,7 +123,7 @@ public sealed class NetworkProfileTests
         Assert.Equal("h2", site.QueryServerName(reused));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Strict_reverse_path_filter_passes_the_copies_for_clients_on_a_second_interface()
     {
         using var site = new HandoverSite(V4);
@@ -141,7 +141,7 @@ public sealed class NetworkProfileTests
         AssertReset(site, forgotten);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(V4, 1)]
     [InlineData(V6, 1)]
     [InlineData(V4, 2)]
@@ -159,7 +159,7 @@ public sealed class NetworkProfileTests
         Assert.Equal("h2", site.QueryServerName(client));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Container_of_the_previous_owner_opens_its_connections_to_the_owner()
     {
         using var site = new HandoverSite(V4);

@@ -7,10 +7,10 @@ namespace HaActors.Lab.Tests.Handover;
 [Collection(LabCollection.Name)]
 public sealed class NftLibraryTests
 {
-    [SkippableFact]
+    [Fact]
     public void Opening_the_nftables_library_throws_when_file_descriptor_numbers_are_too_high()
     {
-        Skip.IfNot(NftLibrary.IsInstalled, "needs libnftables: Debian package nftables");
+        Assert.SkipUnless(NftLibrary.IsInstalled, "needs libnftables: Debian package nftables");
         var taken = new List<FileStream>();
         try
         {
@@ -26,11 +26,11 @@ public sealed class NftLibraryTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public void Disposed_library_rejects_scripts()
     {
         LabFixture.Require();
-        Skip.IfNot(NftLibrary.IsInstalled, "needs libnftables: Debian package nftables");
+        Assert.SkipUnless(NftLibrary.IsInstalled, "needs libnftables: Debian package nftables");
         var library = new NftLibrary();
         Assert.True(library.TryRun("list tables", out _));
         library.Dispose();

@@ -16,7 +16,7 @@ public sealed class QuicRuleTests
     private const byte Short = 0x40;
     private const byte Initial = 0xc0;
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("10.77.0.101/24", "0.0.0.0:443")]
     [InlineData("fd77::101/64", "[fd77::101]:443")]
     public void Packet_follows_its_connection_id(string vip, string bind)

@@ -13,7 +13,7 @@ public sealed class RelatedTrafficTests
     private const string V6 = "fd77::101/64";
     private const int PublishedPort = 8080;
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(V4, "dnat ip to 10.99.0.2:7", "far")]
     [InlineData(V6, "dnat ip6 to [fd99::2]:7", "far")]
     [InlineData(V4, "redirect to :7", "h1")]
@@ -37,7 +37,7 @@ public sealed class RelatedTrafficTests
         Assert.Equal(server, site.QueryServerName(client));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(V4)]
     [InlineData(V6)]
     public void Path_mtu_discovery_works_on_the_previous_and_on_the_new_owner(string vip)
@@ -53,7 +53,7 @@ public sealed class RelatedTrafficTests
         Download(after);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(V4)]
     [InlineData(V6)]
     public void Path_mtu_discovery_works_for_a_connection_whose_client_sends_nothing_after_the_move(string vip)
@@ -70,7 +70,7 @@ public sealed class RelatedTrafficTests
         Receive(idle, 1400);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(V4)]
     [InlineData(V6)]
     public void Path_mtu_discovery_works_on_the_previous_and_on_the_new_holder_of_a_slot(string vip)
@@ -90,7 +90,7 @@ public sealed class RelatedTrafficTests
         Download(after);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Fragments_reach_the_node_that_has_their_connection()
     {
         const int mtuDiscover = 10;     // IP_MTU_DISCOVER, linux/in.h; 0 lets routers fragment
@@ -109,7 +109,7 @@ public sealed class RelatedTrafficTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public void New_owner_can_open_outgoing_connections_with_the_vip_as_source_address()
     {
         using var site = new HandoverSite(V4);

@@ -17,7 +17,7 @@ public sealed class RelayRuleTests
 
     public static TheoryData<string> Families => [V4, V6];
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Families))]
     public void Silent_node_delays_only_its_own_connections_until_it_leaves_the_list(string vip)
     {
@@ -37,7 +37,7 @@ public sealed class RelayRuleTests
         Assert.Equal("h2", site.QueryServerName(healthy));
     }
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Families))]
     public void Service_that_is_bound_to_the_vip_keeps_connections_behind_stateful_firewalls(string vip)
     {
@@ -65,7 +65,7 @@ public sealed class RelayRuleTests
         Assert.Equal(["h1", "h2"], new[] { first, second }.Select(site.QueryServerName));
     }
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Families))]
     public void Clients_on_the_nodes_keep_their_connections_and_open_new_ones_to_the_owner(string vip)
     {
@@ -83,7 +83,7 @@ public sealed class RelayRuleTests
         Array.ForEach([.. before, .. after], socket => socket.Dispose());
     }
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Families))]
     public void Machine_without_the_relay_gets_only_segments_that_no_node_recognizes(string vip)
     {
@@ -99,7 +99,7 @@ public sealed class RelayRuleTests
         Assert.Equal(["h1", "h2", "h1", "h2"], new[] { first, second, first, second }.Select(site.QueryServerName));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Link_local_address_keeps_its_connections_and_leaves_nothing_behind()
     {
         using var site = new HandoverSite("fe80::101/64");
@@ -123,7 +123,7 @@ public sealed class RelayRuleTests
         Assert.All(["h1", "h2"], host => Assert.Empty(Run(host, "ip", "-6", "route", "show", "table", "local", "proto", "112").Trim()));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Clients_may_arrive_on_another_interface_than_that_of_the_vip()
     {
         using var site = new HandoverSite(V4);
@@ -141,7 +141,7 @@ public sealed class RelayRuleTests
     }
 
     /// <summary>Operators save the output of <c>nft list ruleset</c>. One invalid line would leave them without a firewall.</summary>
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Families))]
     public void Listed_rules_can_be_loaded_before_the_interface_exists(string vip)
     {
@@ -154,7 +154,7 @@ public sealed class RelayRuleTests
         Assert.DoesNotContain("haactors_relay", Run("far", "nft", "list", "tables"), StringComparison.Ordinal);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Flood_of_unknown_segments_is_passed_at_a_limited_rate_and_resets_no_connection()
     {
         const int segments = 60_000;

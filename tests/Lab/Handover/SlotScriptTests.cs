@@ -19,7 +19,7 @@ public sealed class SlotScriptTests
     private static readonly ImmutableArray<Neighbour> Others =
         [new(IPAddress.Parse("10.77.0.12"), null), new(IPAddress.Parse("10.77.0.13"), null)];
 
-    [SkippableFact]
+    [Fact]
     public void Incremental_slot_update_gives_the_same_ruleset_as_a_full_install()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));

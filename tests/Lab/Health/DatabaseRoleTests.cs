@@ -11,10 +11,10 @@ public sealed class DatabaseRoleTests
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
 
-    [SkippableFact]
+    [Fact]
     public async Task No_write_reaches_a_replica_while_a_Postgresql_standby_is_promoted_under_load()
     {
-        Skip.IfNot(Directory.Exists(Versions), "needs PostgreSQL: Debian package postgresql");
+        Assert.SkipUnless(Directory.Exists(Versions), "needs PostgreSQL: Debian package postgresql");
         using var files = RealService.Prepare(Tool("postgres"), "postgresql");
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
         var (first, second) = ($"{files.Folder}/1", $"{files.Folder}/2");

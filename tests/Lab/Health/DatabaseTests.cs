@@ -13,7 +13,7 @@ public sealed class DatabaseTests
 
     private readonly int _port = FreePort();
 
-    [SkippableFact]
+    [Fact]
     public async Task Mysql_check_follows_the_server_state()
     {
         using var mariadb = StartMariadb();
@@ -35,7 +35,7 @@ public sealed class DatabaseTests
             (_port, Login with { Tls = mariadb.Tls }, ProbeCode.L7OK, ProbeCode.L7TOUT));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Postgresql_check_follows_the_server_state()
     {
         const string versions = "/usr/lib/postgresql";

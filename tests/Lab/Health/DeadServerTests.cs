@@ -10,7 +10,7 @@ public sealed class DeadServerTests
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void Idle_session_outlasts_the_listener_of_its_server_but_not_the_host(bool isInOldWorker)

@@ -13,7 +13,7 @@ public sealed class DovecotTests
 
     private readonly Dovecot _ports = new();
 
-    [SkippableFact]
+    [Fact]
     public async Task Each_imap_and_pop3_check_variant_returns_the_expected_result_code()
     {
         using var dovecot = _ports.Start();
@@ -44,7 +44,7 @@ public sealed class DovecotTests
         Assert.False((await ProbeAsync(_ports.ProxiedImap, Mail(MailProtocol.Imap), timeoutMilliseconds: 1000)).Ok);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Imap_and_pop3_checks_follow_the_server_state_with_starttls_and_implicit_TLS()
     {
         using var dovecot = _ports.Start();

@@ -40,7 +40,7 @@ public sealed class GrpcTests
     private readonly int _tls = FreePort();
     private readonly int _empty = FreePort();
 
-    [SkippableFact]
+    [Fact]
     public async Task Grpc_check_follows_the_server_state()
     {
         using var service = Prepare(Package, "python3-grpcio");

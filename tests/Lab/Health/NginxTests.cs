@@ -12,7 +12,7 @@ public sealed class NginxTests
     private readonly int _https = FreePort();
     private readonly int _proxied = FreePort();
 
-    [SkippableFact]
+    [Fact]
     public async Task Http_and_https_checks_follow_the_server_state()
     {
         using var nginx = StartNginx();

@@ -16,7 +16,7 @@ public sealed class PostfixTests
     private readonly int _proxied = FreePort();
     private readonly Dovecot _dovecot = new();
 
-    [SkippableFact]
+    [Fact]
     public async Task Each_smtp_check_variant_returns_the_expected_result_code()
     {
         using var dovecot = _dovecot.Start();
@@ -38,7 +38,7 @@ public sealed class PostfixTests
         Assert.False((await ProbeAsync(_proxied, Smtp(), timeoutMilliseconds: 1000)).Ok);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Smtp_and_submission_checks_follow_the_server_state()
     {
         using var dovecot = _dovecot.Start();

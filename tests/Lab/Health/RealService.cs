@@ -51,8 +51,8 @@ internal sealed class RealService : IDisposable
     /// <summary>Creates the service, or skips the test with a reason if the program is missing or the user is not root.</summary>
     public static RealService Prepare(string program, string package)
     {
-        Skip.IfNot(File.Exists(program), $"needs {program}: Debian package {package}");
-        Skip.IfNot(Environment.UserName == "root", "needs root: the server changes its user");
+        Assert.SkipUnless(File.Exists(program), $"needs {program}: Debian package {package}");
+        Assert.SkipUnless(Environment.UserName == "root", "needs root: the server changes its user");
         return new RealService(package);
     }
 

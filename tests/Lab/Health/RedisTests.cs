@@ -13,7 +13,7 @@ public sealed class RedisTests
     private readonly int _port = FreePort();
     private readonly int _tls = FreePort();
 
-    [SkippableFact]
+    [Fact]
     public async Task Redis_check_follows_the_server_state()
     {
         using var redis = Prepare("/usr/bin/redis-server", "redis-server");
@@ -46,7 +46,7 @@ public sealed class RedisTests
             (_tls, new RedisProbeSettings(null, "secret", redis.Tls), ProbeCode.L7OK, ProbeCode.L6TOUT));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Check_of_a_hung_server_with_a_full_accept_queue_fails_with_L4TOUT()
     {
         using var redis = Prepare("/usr/bin/redis-server", "redis-server");

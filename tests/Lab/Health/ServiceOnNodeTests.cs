@@ -12,10 +12,10 @@ public sealed class ServiceOnNodeTests
     // A query for the address of nas.lan.
     private static readonly byte[] Query = [.. "id\u0001\0\0\u0001\0\0\0\0\0\0\u0003nas\u0003lan\0\0\u0001\0\u0001"u8];
 
-    [SkippableFact]
+    [Fact]
     public void Dns_serves_udp_and_tcp_without_an_upstream_and_a_server_on_loopback_is_named()
     {
-        Skip.IfNot(File.Exists(Dnsmasq), $"needs {Dnsmasq}: Debian package dnsmasq-base");
+        Assert.SkipUnless(File.Exists(Dnsmasq), $"needs {Dnsmasq}: Debian package dnsmasq-base");
         using var cluster = LabCluster.Numbered(Programs.Folder, 1);
         using var lab = LabFixture.Hosts(cluster, (Client, "10.77.0.50/24"));
         var node = cluster.Nodes[0];

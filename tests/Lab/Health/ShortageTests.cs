@@ -11,7 +11,7 @@ public sealed class ShortageTests
     private const string Address = "10.77.0.11";
     private const string Server = "10.77.0.3";
 
-    [SkippableFact]
+    [Fact]
     public void Server_stays_up_when_the_node_has_no_free_source_port_for_health_checks()
     {
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"), ("s", $"{Server}/24"));
@@ -29,7 +29,7 @@ public sealed class ShortageTests
         Assert.Equal(0, node.Stop());
     }
 
-    [SkippableFact]
+    [Fact]
     public void Port_exhaustion_for_clients_is_reported_and_does_not_mark_the_server_down()
     {
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"), ("s", $"{Server}/24"));

@@ -13,7 +13,7 @@ public sealed class SlapdTests
     private readonly int _ldap = FreePort();
     private readonly int _ldaps = FreePort();
 
-    [SkippableFact]
+    [Fact]
     public async Task Ldap_check_follows_the_server_state()
     {
         using var slapd = StartSlapd();

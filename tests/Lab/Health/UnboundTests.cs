@@ -9,7 +9,7 @@ public sealed class UnboundTests
 {
     private readonly int _port = FreePort();
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Dns_check_follows_the_server_state(bool overTcp)

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using HaActors.Lab.Network;
 using HaActors.Lab.Tests.Platforms;
 using HaActors.Lab.Tests.Site;
-using Xunit.Abstractions;
 using static HaActors.Lab.Tests.Handover.HandoverSite;
 using static HaActors.Lab.Tests.Http3.Http3Site;
 using static HaActors.Lab.Tests.Worker.UpgradeSite;
@@ -13,7 +12,7 @@ namespace HaActors.Lab.Tests.Http3;
 [Trait("Tier", "Release")]
 public sealed class Http3ClientTests(ITestOutputHelper log)
 {
-    [SkippableFact]
+    [Fact]
     public async Task Chromium_switches_by_alt_svc_and_falls_back_when_udp_is_blocked()
     {
         BrowserSession.Require();
@@ -37,11 +36,11 @@ public sealed class Http3ClientTests(ITestOutputHelper log)
             "performance.getEntriesByType('navigation')[0].nextHopProtocol + ' ' + document.body.innerText");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Two_clients_upload_and_download_with_5_percent_loss_until_they_are_banned()
     {
         var python = Path.Combine(Platform.Artifacts, "aioquic", "bin", "python");
-        Skip.IfNot(File.Exists(python), "needs aioquic: ./ha test release installs it");
+        Assert.SkipUnless(File.Exists(python), "needs aioquic: ./ha test release installs it");
         using var site = new Http3Site(log, "a");
         site.Start();
         var body = RandomNumberGenerator.GetBytes(2 << 20);

@@ -2,7 +2,6 @@ using System.Net.Sockets;
 using HaActors.Lab.Network;
 using HaActors.Lab.Sites;
 using HaActors.Lab.Tests.Platforms;
-using Xunit.Abstractions;
 using static HaActors.Lab.Tests.Handover.HandoverSite;
 using static HaActors.Lab.Tests.Http3.Http3Site;
 using static HaActors.Lab.Tests.Worker.UpgradeSite;
@@ -15,7 +14,7 @@ public sealed class Http3EventTests(ITestOutputHelper log)
 {
     private readonly Downloads _downloads = new();
 
-    [SkippableFact]
+    [Fact]
     public void Downloads_survive_reloads_a_rollback_and_upgrades()
     {
         using var site = new Http3Site(log, "a");
@@ -64,7 +63,7 @@ public sealed class Http3EventTests(ITestOutputHelper log)
         Assert.Equal(0, node.Stop());
     }
 
-    [SkippableFact]
+    [Fact]
     public void Downloads_survive_moves_and_a_pause_and_a_host_loss_resets_them()
     {
         using var site = new Http3Site(log, "h1", "h2");
@@ -101,7 +100,7 @@ public sealed class Http3EventTests(ITestOutputHelper log)
         Downloads.AssertStatelessReset(() => LabNetwork.SetCable(first.Name, plugged: false));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Downloads_from_a_spread_vip_survive_address_changes_and_a_pause()
     {
         using var site = new Http3Site(log, "h1", "h2");

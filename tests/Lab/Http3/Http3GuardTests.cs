@@ -1,7 +1,6 @@
 using HaActors.Lab.Network;
 using HaActors.Lab.Tests.Platforms;
 using HaActors.Tests.Shared;
-using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Http3;
 
@@ -9,21 +8,21 @@ namespace HaActors.Lab.Tests.Http3;
 [Trait("Tier", "Release")]
 public sealed class Http3GuardTests(ITestOutputHelper log)
 {
-    [SkippableFact]
+    [Fact]
     public void Ordinary_client_is_served_after_5000_others_have_stalled() =>
         Assert.Matches("haactors_proxy_evictions_total [1-9]", Run("stall", "5000"));
 
-    [SkippableFact]
+    [Fact]
     public void Unusual_requests_are_served_and_violations_end_only_their_connection() => Run("odd");
 
-    [SkippableFact]
+    [Fact]
     public void Responses_follow_priorities_and_none_starves() => Run("order");
 
     /// <returns>The node's metrics.</returns>
     private string Run(params string[] arguments)
     {
         var python = Path.Combine(Platform.Artifacts, "aioquic", "bin", "python");
-        Skip.IfNot(File.Exists(python), "needs aioquic: ./ha test release installs it");
+        Assert.SkipUnless(File.Exists(python), "needs aioquic: ./ha test release installs it");
         var node = new LabNode("a", "10.77.0.11", Programs.Folder);
         var cluster = new LabCluster(node);
         using var lab = LabFixture.Hosts(cluster);

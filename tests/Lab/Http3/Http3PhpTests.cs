@@ -1,7 +1,6 @@
 using HaActors.Lab.Network;
 using HaActors.Lab.Tests.Platforms;
 using HaActors.Tests.Shared;
-using Xunit.Abstractions;
 using static HaActors.Lab.Tests.Worker.UpgradeSite;
 
 namespace HaActors.Lab.Tests.Http3;
@@ -13,11 +12,11 @@ public sealed class Http3PhpTests(ITestOutputHelper log)
     private const int Jobs = 40;
     private const string NoSessions = """haactors_frontend_sessions{frontend="sites-https",node="a"} 0""";
 
-    [SkippableFact]
+    [Fact]
     public void Only_a_complete_request_runs_after_its_caller_has_closed_the_connection()
     {
         var python = Path.Combine(Platform.Artifacts, "aioquic", "bin", "python");
-        Skip.IfNot(File.Exists(python), "needs aioquic: ./ha test release installs it");
+        Assert.SkipUnless(File.Exists(python), "needs aioquic: ./ha test release installs it");
         using var site = new Http3Site(log, "a");
         var folder = Directory.CreateDirectory(PathOf("jobs")).FullName;
         var ran = PathOf("ran");
@@ -42,7 +41,7 @@ public sealed class Http3PhpTests(ITestOutputHelper log)
     private static void StartFpm()
     {
         var program = Directory.GetFiles("/usr/sbin", "php-fpm*").FirstOrDefault();
-        Skip.If(program is null, "needs the Debian package php-fpm");
+        Assert.SkipWhen(program is null, "needs the Debian package php-fpm");
         File.WriteAllText(PathOf("fpm.conf"), """
             [global]
             error_log = /dev/null

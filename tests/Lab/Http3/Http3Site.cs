@@ -4,7 +4,6 @@ using HaActors.Lab.Network;
 using HaActors.Lab.Sites;
 using HaActors.Lab.Tests.Platforms;
 using HaActors.Tests.Shared;
-using Xunit.Abstractions;
 using static HaActors.Lab.Tests.Handover.HandoverSite;
 using static HaActors.Lab.Tests.Worker.UpgradeSite;
 
@@ -23,7 +22,7 @@ internal sealed class Http3Site : IDisposable
 
     public Http3Site(ITestOutputHelper log, params string[] nodes)
     {
-        Skip.IfNot(File.Exists("/usr/bin/gtlsclient"), "needs gtlsclient: Debian package ngtcp2-client");
+        Assert.SkipUnless(File.Exists("/usr/bin/gtlsclient"), "needs gtlsclient: Debian package ngtcp2-client");
         _log = log;
         _cluster = new LabCluster(nodes.Select((name, i) => new LabNode(name, $"10.77.0.{11 + i}", Programs.Folder)));
         _lab = LabFixture.Hosts(_cluster, ("c", "10.77.0.1/24"));

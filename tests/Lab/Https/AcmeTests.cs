@@ -12,7 +12,7 @@ public sealed class AcmeTests
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);
 
-    [SkippableFact]
+    [Fact]
     public void Tls_alpn_and_dns_challenges_work_with_external_account_binding_and_certificates_are_exported()
     {
         using var hosts = CreateHosts();
@@ -47,7 +47,7 @@ public sealed class AcmeTests
             PageReader.Read("a", LabNode.PagesPort, "/metrics", null));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Proxy_command_obtains_a_certificate_for_a_domain_and_redirects_http_to_https()
     {
         using var hosts = CreateHosts();
@@ -67,7 +67,7 @@ public sealed class AcmeTests
             "it is stored");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Https_example_redirects_to_https_and_routes_by_host_name_and_requires_a_password_for_one_path()
     {
         using var hosts = CreateHosts();

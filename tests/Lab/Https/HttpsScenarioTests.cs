@@ -7,7 +7,7 @@ namespace HaActors.Lab.Tests.Https;
 [Trait("Tier", "Timed")]
 public sealed class HttpsScenarioTests
 {
-    [SkippableFact]
+    [Fact]
     public void Three_nodes_share_one_certificate_and_replace_it_without_a_failed_request()
     {
         using var lab = LabFixture.CreateLab();

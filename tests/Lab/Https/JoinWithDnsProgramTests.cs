@@ -6,7 +6,7 @@ namespace HaActors.Lab.Tests.Https;
 /// <summary>The cluster does not copy the key of a DNS program.</summary>
 public sealed class JoinWithDnsProgramTests
 {
-    [SkippableFact]
+    [Fact]
     public void Join_names_the_missing_key_file_and_succeeds()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));

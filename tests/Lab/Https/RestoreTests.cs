@@ -17,7 +17,7 @@ public sealed class RestoreTests
     /// </summary>
     private static string Disk => $"{LabNetwork.StateFolder}/disk";
 
-    [SkippableFact]
+    [Fact]
     public void Site_is_rebuilt_on_empty_machines_from_one_backup_without_a_new_order()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("ca", $"{CaAddress}/24"));

@@ -18,7 +18,7 @@ public sealed class FollowedAdviceTests
         $"if {Abuser} !{{ ssl_fc }}", $"if {Abuser} {Office}", "if HTTP_1.0",
     ];
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("http-request deny IF", "")]
     [InlineData("", "http-request deny deny_status 429 IF")]
     [InlineData("http-request redirect location /login IF", "")]
@@ -27,7 +27,7 @@ public sealed class FollowedAdviceTests
     public Task Ordinary_client_is_served_after_the_advice_for_a_guard(string frontend, string backend) =>
         CompareAsync([.. Conditions.Select(condition => Format("http", frontend, backend).Replace("IF", condition))]);
 
-    [SkippableFact]
+    [Fact]
     public Task Ordinary_client_is_served_after_the_advice_for_other_lines() => CompareAsync(
         Format("tcp", $"tcp-request connection reject if {{ src_port 1 }} !{Office}", ""),
         Format("tcp", "tcp-request inspect-delay 1s\ntcp-request content reject if { req.payload(0,0),mqtt_is_valid }", ""),
@@ -41,7 +41,7 @@ public sealed class FollowedAdviceTests
         Format("http", "", "stick-table type string size 1k\nstick on req.cook(id)\nstick store-response res.cook(other)"),
         Format("http", @"http-response replace-header Set-Cookie ^(?!.*Secure)(.*)$ '\1;Secure'", ""));
 
-    [SkippableFact]
+    [Fact]
     public Task Ordinary_client_is_served_after_the_advice_for_a_proxy() => CompareAsync(
         Format("http", $"http-request set-src hdr(x-forwarded-for) if {Office}\nhttp-request deny if {{ src 192.0.2.9 }}", ""));
 

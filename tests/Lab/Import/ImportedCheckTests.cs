@@ -11,7 +11,7 @@ namespace HaActors.Lab.Tests.Import;
 
 public sealed class ImportedCheckTests
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData("option httpchk")]
     [InlineData("option httpchk /health")]
     [InlineData("option httpchk POST /health")]

@@ -15,7 +15,7 @@ public sealed class SessionComparisonTests
 
         """;
 
-    [SkippableFact]
+    [Fact]
     public async Task Prefixed_cookie_from_one_proxy_keeps_its_server_at_the_other()
     {
         await using var both = new SideBySide(Section + "cookie id prefix\n");
@@ -33,7 +33,7 @@ public sealed class SessionComparisonTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Parameter_keeps_the_same_requests_together_as_in_haproxy()
     {
         await using var both = new SideBySide(Section + "balance url_param doc\nhttp-request set-query doc=1 if { path /one }\n");
@@ -54,7 +54,7 @@ public sealed class SessionComparisonTests
         }
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("-tls1_2")]
     [InlineData("-tls1_3")]
     public async Task Resumed_session_has_the_subject_of_its_first_handshake(string version)

@@ -18,11 +18,11 @@ public sealed class SideBySideTests
         && text.Contains("defaults\n    mode http", StringComparison.Ordinal)
         && !text.Contains("mode tcp", StringComparison.Ordinal));
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Cases))]
     public Task Imported_configuration_responds_like_haproxy(string name) => CompareAsync(name, isAbsolute: false);
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(HostCases))]
     public Task Host_in_the_target_has_the_same_effect_as_the_Host_header(string name) => CompareAsync(name, isAbsolute: true);
 

@@ -12,7 +12,7 @@ public sealed class SnippetCombinationTests
     private const string Defaults = "defaults\nmode http\ntimeout connect 5s\ntimeout client 30s\ntimeout server 30s\n";
     private const int FirstPort = 8000;
 
-    [SkippableFact]
+    [Fact]
     public async Task Snippet_works_as_in_haproxy_or_is_refused_or_is_tolerable_and_printed()
     {
         var setups = Snippets.All.Select(snippet => new Setup([], [snippet]))
@@ -22,7 +22,7 @@ public sealed class SnippetCombinationTests
     }
 
     /// <summary>A reported snippet would excuse the differences of the others, so only the rest is combined.</summary>
-    [SkippableTheory]
+    [Theory]
     [InlineData(1)]
     [InlineData(2)]
     public async Task Safe_combination_works_as_in_haproxy(int seed)

@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace HaActors.Lab.Tests.Install;
 
 /// <summary>Follows the guide to Ansible with its own blocks, unchanged.</summary>
@@ -7,7 +5,7 @@ namespace HaActors.Lab.Tests.Install;
 [Trait("Tier", "Release")]
 public sealed class AnsibleGuideTests(ITestOutputHelper output)
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData(AnsibleRelease.Debian)]
     [InlineData(AnsibleRelease.Newest)]
     public void Blocks_of_the_guide_lead_to_a_page_from_the_VIP(AnsibleRelease ansible)

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using HaActors.Tests.Shared;
-using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Install;
 
@@ -11,7 +10,7 @@ public sealed class AnsibleMistakeTests(ITestOutputHelper output)
 {
     private const string Typo = "ha.site-defaults.timeot = 5s\n", Blocked = "/srv/lb/blocked.list";
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(AnsibleRelease.Debian)]
     [InlineData(AnsibleRelease.Newest)]
     public void Mistakes_are_named_before_anything_changes(AnsibleRelease ansible)

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using HaActors.Tests.Shared;
-using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Install;
 
@@ -21,7 +20,7 @@ public sealed class AnsibleRoleTests(ITestOutputHelper output)
 
         """;
 
-    [SkippableFact]
+    [Fact]
     public void Collection_passes_ansible_lint()
     {
         using var site = new AnsibleSite(debian: 12, AnsibleRelease.Debian, output);
@@ -34,7 +33,7 @@ public sealed class AnsibleRoleTests(ITestOutputHelper output)
         Assert.True(status == 0, report);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(AnsibleRelease.Debian)]
     [InlineData(AnsibleRelease.Newest)]
     public void Three_empty_machines_become_one_cluster_from_a_dictionary(AnsibleRelease ansible)
@@ -51,7 +50,7 @@ public sealed class AnsibleRoleTests(ITestOutputHelper output)
         Assert.Equal(1, site.ExpectCluster("lb1", "lb2", "lb3"));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(AnsibleRelease.Debian)]
     [InlineData(AnsibleRelease.Newest)]
     public void Pair_is_created_changed_extended_and_rebooted(AnsibleRelease ansible)

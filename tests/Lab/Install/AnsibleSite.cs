@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
 using HaActors.Tests.Shared;
-using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Install;
 
@@ -32,7 +31,7 @@ internal sealed partial class AnsibleSite : IDisposable
     {
         LabFixture.Require();
         var programs = ansible == AnsibleRelease.Debian ? "/usr/bin" : Path.Combine(PackageBuild.Root, "artifacts", "ansible-core", "bin");
-        Skip.IfNot(File.Exists($"{programs}/ansible-playbook"), $"needs ansible-core in {programs}: ./ha test release installs it");
+        Assert.SkipUnless(File.Exists($"{programs}/ansible-playbook"), $"needs ansible-core in {programs}: ./ha test release installs it");
         _path = $"{programs}:{_path}";
         (_tree, _output, Package) = (PackageBuild.FindTree(debian), output, PackageBuild.FindPackages().Deb);
         _hosts = LabFixture.Hosts(

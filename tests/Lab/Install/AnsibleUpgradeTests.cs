@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using HaActors.Lab.Network;
-using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Install;
 
@@ -14,7 +13,7 @@ public sealed class AnsibleUpgradeTests(ITestOutputHelper output)
 
     private static readonly string[] Hosts = ["lb1", "lb2"];
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(AnsibleRelease.Debian)]
     [InlineData(AnsibleRelease.Newest)]
     public void Joined_pair_is_adopted_and_upgraded_without_a_failed_request(AnsibleRelease ansible)

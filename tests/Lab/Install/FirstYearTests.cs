@@ -2,7 +2,6 @@ using System.Security.Cryptography.X509Certificates;
 using HaActors.Lab.Https;
 using HaActors.Lab.Network;
 using HaActors.Tests.Shared;
-using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Install;
 
@@ -34,11 +33,11 @@ public sealed class FirstYearTests(ITestOutputHelper output) : IDisposable
 
     public void Dispose() => _ca.Dispose();
 
-    [SkippableFact]
+    [Fact]
     public void Pair_keeps_its_clients_and_every_change_from_the_join_to_the_retirement_of_the_first_node()
     {
         LabFixture.Require();
-        Skip.IfNot(Directory.Exists(PackageBuild.Tree), "needs a Debian tree: ./ha test release makes it if a mirror is reachable");
+        Assert.SkipUnless(Directory.Exists(PackageBuild.Tree), "needs a Debian tree: ./ha test release makes it if a mirror is reachable");
         var (deb, _) = PackageBuild.FindPackages();
         using var hosts = LabFixture.Hosts((Lb1, "10.0.0.11/24"), (Lb2, "10.0.0.12/24"), ("s1", "10.0.0.21/24"), ("client", "10.0.0.9/24"));
         Programs.Serve("s1", "s1", "10.0.0.21:8080");

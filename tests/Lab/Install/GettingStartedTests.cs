@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using HaActors.Lab.Https;
 using HaActors.Lab.Network;
 using HaActors.Tests.Shared;
-using Xunit.Abstractions;
 using static HaActors.Lab.Tests.Install.TutorialPage;
 
 namespace HaActors.Lab.Tests.Install;
@@ -16,7 +15,7 @@ public sealed class GettingStartedTests(ITestOutputHelper output)
 
     private static readonly string Readme = File.ReadAllText(Path.Combine(PackageBuild.Root, "README.md"));
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Release")]
     public void One_machine_grows_to_three_and_is_replaced_without_a_failed_request()
     {
@@ -68,7 +67,7 @@ public sealed class GettingStartedTests(ITestOutputHelper output)
         lb2.WaitFor("pbm node show -o json | grep -o '\"status\":\"[a-z]*' | cut -c11- | paste -s | sed 's/.*/<&>/'", "<up\tup\tup>");
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Gate")]
     public void Invite_that_cannot_open_the_cluster_port_changes_nothing_and_the_next_one_adds_a_node()
     {
@@ -116,7 +115,7 @@ public sealed class GettingStartedTests(ITestOutputHelper output)
         Assert.Contains("No other node is up", Fail(lb2, "haactors leave"));
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Release")]
     public void Tutorial_works_in_its_order_on_two_machines()
     {

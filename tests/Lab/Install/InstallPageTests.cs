@@ -19,11 +19,11 @@ public sealed class InstallPageTests
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
 
-    [SkippableFact]
+    [Fact]
     public void Documented_commands_install_upgrade_and_remove_a_two_node_cluster()
     {
         LabFixture.Require();
-        Skip.IfNot(Directory.Exists(PackageBuild.Tree), "needs a Debian tree: ./ha test release makes it if a mirror is reachable");
+        Assert.SkipUnless(Directory.Exists(PackageBuild.Tree), "needs a Debian tree: ./ha test release makes it if a mirror is reachable");
         var (deb, tarball) = PackageBuild.FindPackages();
         var contents = Shell.Run("dpkg-deb", "--contents", deb);
         Assert.All(["docs/README.md", "monitoring/alerts.yml", "monitoring/dashboard.json"], file => Assert.Contains(file, contents));
@@ -65,7 +65,7 @@ public sealed class InstallPageTests
         Assert.Equal([Tool], page.UnusedHeadings);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Installed_dotnet_tool_serves_a_vip_outside_the_source_tree()
     {
         using var hosts = LabFixture.Hosts(("h1", "10.0.0.11/24"), ("s1", "10.0.0.21/24"), ("client", "10.0.0.9/24"));

@@ -1,6 +1,5 @@
 using HaActors.Lab.Measure;
 using HaActors.Tests.Shared;
-using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Install;
 
@@ -29,7 +28,7 @@ public sealed class LibraryUpdateTests(ITestOutputHelper output)
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(12)]
     [InlineData(13)]
     public void Single_node_fails_no_request_and_is_upgraded_only_when_it_must(int debian)
@@ -59,7 +58,7 @@ public sealed class LibraryUpdateTests(ITestOutputHelper output)
         Assert.Equal("inactive\n", node.Try($"systemctl stop haactors; {Hook}; systemctl is-active haactors").Output);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Pair_that_updates_at_the_same_time_fails_no_request()
     {
         using var hosts = CreateHosts();
@@ -85,7 +84,7 @@ public sealed class LibraryUpdateTests(ITestOutputHelper output)
         Assert.Equal(pids, nodes.Select(node => node.Run(MainPid)));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Node_that_cannot_be_upgraded_is_restarted()
     {
         using var hosts = CreateHosts();

@@ -4,7 +4,6 @@ using System.Text.RegularExpressions;
 using HaActors.Lab.Https;
 using HaActors.Lab.Network;
 using HaActors.Tests.Shared;
-using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Install;
 
@@ -59,11 +58,11 @@ public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
 
     public void Dispose() => _ca.Dispose();
 
-    [SkippableFact]
+    [Fact]
     public void Pair_becomes_a_cluster_and_goes_back_and_only_moves_between_the_programs_end_connections()
     {
         LabFixture.Require();
-        Skip.IfNot(Directory.Exists(PackageBuild.Tree), "needs a Debian tree: ./ha test release makes it if a mirror is reachable");
+        Assert.SkipUnless(Directory.Exists(PackageBuild.Tree), "needs a Debian tree: ./ha test release makes it if a mirror is reachable");
         var (deb, _) = PackageBuild.FindPackages();
         using var hosts = LabFixture.Hosts((Lb1, "10.0.0.11/24"), (Lb2, "10.0.0.12/24"), ("s1", "10.0.0.21/24"), ("client", "10.0.0.9/24"));
         Programs.Serve("s1", "s1", "10.0.0.21:8080");

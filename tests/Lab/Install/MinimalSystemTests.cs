@@ -1,5 +1,4 @@
 using HaActors.Tests.Shared;
-using Xunit.Abstractions;
 using static HaActors.Lab.Tests.Install.TutorialPage;
 
 namespace HaActors.Lab.Tests.Install;
@@ -11,7 +10,7 @@ public sealed class MinimalSystemTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
-    [SkippableFact]
+    [Fact]
     public void Tutorial_reaches_https_on_Debian_13()
     {
         var tree = PackageBuild.FindTree(13);

@@ -26,7 +26,7 @@ internal static class PackageBuild
     public static string FindTree(int version)
     {
         var tree = Path.Combine(Artifacts, $"debian-{version}");
-        Skip.IfNot(Directory.Exists(tree), "needs a Debian tree: ./ha test release makes it if a mirror is reachable");
+        Assert.SkipUnless(Directory.Exists(tree), "needs a Debian tree: ./ha test release makes it if a mirror is reachable");
         return tree;
     }
 
@@ -51,7 +51,7 @@ internal static class PackageBuild
     {
         var folder = Path.Combine(Artifacts, "package");
         var files = Directory.Exists(folder) ? Directory.GetFiles(folder, pattern) : [];
-        Skip.If(files.Length == 0, $"needs {folder}/{pattern}: ./ha test release builds it");
+        Assert.SkipWhen(files.Length == 0, $"needs {folder}/{pattern}: ./ha test release builds it");
         return files;
     }
 

@@ -1,5 +1,4 @@
 using HaActors.Lab.Network;
-using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Install;
 
@@ -10,7 +9,7 @@ public sealed class RepositoryTests(ITestOutputHelper output)
 {
     private const string Url = "http://10.0.0.13:8080";
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(12, AnsibleRelease.Debian)]
     [InlineData(13, AnsibleRelease.Newest)]
     public void Role_installs_from_the_repository_and_apt_finds_the_next_release_but_refuses_a_changed_one(

@@ -22,7 +22,7 @@ public sealed class RpmTests
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
-    [SkippableFact]
+    [Fact]
     public void Rpm_has_the_files_of_the_Debian_package_and_the_archive_has_the_licence_and_manual()
     {
         var (deb, tarball) = PackageBuild.FindPackages();
@@ -39,11 +39,11 @@ public sealed class RpmTests
         Assert.All(["LICENSE", "copyright", "docs/README.md", "logrotate"], file => Assert.Contains($"/{file}\n", inArchive));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Rpm_is_installed_upgraded_and_removed_behind_firewalld()
     {
         LabFixture.Require();
-        Skip.IfNot(Directory.Exists(PackageBuild.Tree), "needs a Debian tree: ./ha test release makes it if a mirror is reachable");
+        Assert.SkipUnless(Directory.Exists(PackageBuild.Tree), "needs a Debian tree: ./ha test release makes it if a mirror is reachable");
         var rpm = PackageBuild.FindRpm();
         using var hosts = LabFixture.Hosts(("h1", "10.0.0.11/24"), ("h2", "10.0.0.12/24"), ("s1", "10.0.0.21/24"));
         Programs.Serve("s1", "s1", "10.0.0.21:8080");

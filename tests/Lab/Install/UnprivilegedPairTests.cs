@@ -11,13 +11,13 @@ public sealed class UnprivilegedPairTests
         systemctl daemon-reload
         """;
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("true")]
     [InlineData("install -d -o svc -g svc /var/lib/haactors")]
     public void Joined_node_can_read_what_root_has_written(string earlierState)
     {
         LabFixture.Require();
-        Skip.IfNot(Directory.Exists(PackageBuild.Tree), "needs a Debian tree: ./ha test release makes it if a mirror is reachable");
+        Assert.SkipUnless(Directory.Exists(PackageBuild.Tree), "needs a Debian tree: ./ha test release makes it if a mirror is reachable");
         using var hosts = LabFixture.Hosts(("lb1", "10.0.0.11/24"), ("lb2", "10.0.0.12/24"));
         using var lb1 = DebianMachine.Boot(PackageBuild.Tree, "lb1");
         using var lb2 = DebianMachine.Boot(PackageBuild.Tree, "lb2");

@@ -79,7 +79,7 @@ public sealed class LabScriptTests : IDisposable
         Assert.Empty(Directory.GetDirectories("/tmp", $"{_name}-*"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Default_run_without_namespaces_shows_a_cluster_on_loopback_ports()
     {
         using var lab = LabFixture.Hosts(("h1", "10.77.0.11/24"));
@@ -96,12 +96,12 @@ public sealed class LabScriptTests : IDisposable
         Assert.Contains("were not shown, because this account cannot create namespaces (refused)", text, StringComparison.Ordinal);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Ordinary_user_keeps_enters_and_removes_a_lab_in_a_user_namespace()
     {
         LabFixture.Require();
         string[] nobody = ["--reuid=65534", "--regid=65534", "--clear-groups"];
-        Skip.If(Shell.Try("setpriv", [.. nobody, "unshare", "-Urnm", "mount", "-t", "sysfs", "sysfs", "/sys"]).Status != 0,
+        Assert.SkipWhen(Shell.Try("setpriv", [.. nobody, "unshare", "-Urnm", "mount", "-t", "sysfs", "sysfs", "/sys"]).Status != 0,
             "needs user namespaces for ordinary users");
         File.Delete(Path.Combine(_checkout, "tools/unshare"));
         Write("artifacts/bin/lab", "#!/bin/sh\necho $1; ip netns add $HA_LAB-h1");

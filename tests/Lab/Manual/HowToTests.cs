@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace HaActors.Lab.Tests.Manual;
 
 /// <summary>Follows the how-to pages on a real node: each command of a console block must succeed and print what the page shows.</summary>
@@ -7,7 +5,7 @@ namespace HaActors.Lab.Tests.Manual;
 [Trait("Tier", "Gate")]
 public sealed class HowToTests(ITestOutputHelper output)
 {
-    [SkippableFact]
+    [Fact]
     public void Commands_in_the_how_to_pages_print_the_documented_output()
     {
         var examples = HowToPage.All.SelectMany(page => page.Examples).OrderBy(example => example.HasVips).ToList();

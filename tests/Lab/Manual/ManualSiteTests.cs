@@ -21,13 +21,13 @@ public sealed class ManualSiteTests
         ("whitelist", "allow = "), ("bad gateway", "haactors errors"), ("sticky sessions for zebras", "sticky"), ("wildcrad", "DNS-01"),
     ];
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(1400)]
     [InlineData(400)]
     public async Task Sidebar_diagram_examples_and_first_search_results_work_without_another_host(int width)
     {
         BrowserSession.Require();
-        Skip.IfNot(File.Exists($"{Folder}/site/index.html"), "needs the site: ./ha test release builds it");
+        Assert.SkipUnless(File.Exists($"{Folder}/site/index.html"), "needs the site: ./ha test release builds it");
         using var hosts = LabFixture.Hosts(("reader", "10.0.0.9/24"));
         using var server = Shell.Start(
             $"{LabNetwork.StateFolder}/site.log",

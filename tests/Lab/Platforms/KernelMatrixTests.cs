@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace HaActors.Lab.Tests.Platforms;
 
 /// <summary>Runs the packaged programs on Debian's stock kernels, under emulation and without a network device.</summary>
@@ -7,17 +5,17 @@ namespace HaActors.Lab.Tests.Platforms;
 [Collection(LabCollection.Name)]
 public sealed class KernelMatrixTests(ITestOutputHelper output)
 {
-    [SkippableFact]
+    [Fact]
     public Task Two_nodes_work_on_linux_5_10_with_the_oldest_nftables() =>
         BootAsync("bullseye", "amd64", "stacked", Platform.FindOldestNftables());
 
-    [SkippableFact]
+    [Fact]
     public Task Two_nodes_work_on_linux_6_1() => BootAsync("bookworm", "amd64", "stacked");
 
-    [SkippableFact]
+    [Fact]
     public Task Two_nodes_work_on_linux_6_12() => BootAsync("trixie", "amd64", "stacked");
 
-    [SkippableFact]
+    [Fact]
     public Task Precompiled_arm64_package_serves_a_vip() => BootAsync("bookworm", "arm64", "single");
 
     /// <param name="libraries">A folder with another libnftables for the nodes, or null.</param>
@@ -26,7 +24,7 @@ public sealed class KernelMatrixTests(ITestOutputHelper output)
         var cache = Path.Combine(Platform.Artifacts, "vm");
         var packages = Path.Combine(Platform.Artifacts, "package");
         var tarballs = Directory.Exists(packages) ? Directory.GetFiles(packages, $"*{architecture}.tar.gz") : [];
-        Skip.If(
+        Assert.SkipWhen(
             tarballs.Length == 0 || !Directory.Exists(Path.Combine(cache, $"kernel-{suite}-{architecture}")),
             "needs the package, qemu and the kernel: ./ha test release prepares them");
         var files = Directory.CreateTempSubdirectory().FullName;

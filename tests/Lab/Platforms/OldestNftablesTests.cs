@@ -4,11 +4,11 @@ namespace HaActors.Lab.Tests.Platforms;
 [RunsInPairs]
 public sealed class OldestNftablesTests
 {
-    [SkippableFact]
+    [Fact]
     public async Task Every_rule_set_loads_and_carries_traffic()
     {
         LabFixture.Require();
-        Skip.IfNot(File.Exists("/usr/bin/python3"), "needs python3: Debian package python3");
+        Assert.SkipUnless(File.Exists("/usr/bin/python3"), "needs python3: Debian package python3");
 
         var output = await Platform.RunAsync(
             "unshare", "--net", "--mount", "env", $"NODE_LIBRARY_PATH={Platform.FindOldestNftables()}",

@@ -13,7 +13,7 @@ internal static class Platform
     public static string FindOldestNftables()
     {
         var folder = Path.Combine(Artifacts, "oldest-nftables");
-        Skip.IfNot(Directory.Exists(folder), "needs libnftables 0.9.8: ./ha test full downloads it from a Debian mirror");
+        Assert.SkipUnless(Directory.Exists(folder), "needs libnftables 0.9.8: ./ha test full downloads it from a Debian mirror");
         return folder;
     }
 

@@ -1,7 +1,6 @@
 using HaActors.Lab.Network;
 using HaActors.Lab.Tests.Handover;
 using HaActors.Tests.Shared;
-using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Profiles;
 
@@ -14,11 +13,11 @@ public sealed class KeepalivedComparisonTests(ITestOutputHelper output)
 
     public static TheoryData<NetworkProfile> Profiles => [.. Enum.GetValues<NetworkProfile>()];
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Profiles))]
     public async Task No_fault_costs_more_than_behind_keepalived_and_no_connection_hangs(NetworkProfile profile)
     {
-        Skip.IfNot(LabKeepalived.IsInstalled && File.Exists("/usr/sbin/haproxy"), "needs the Debian packages keepalived and haproxy");
+        Assert.SkipUnless(LabKeepalived.IsInstalled && File.Exists("/usr/sbin/haproxy"), "needs the Debian packages keepalived and haproxy");
 
         var control = await MeasureAsync(profile, ProfilePairs.StartKeepalived);
         var own = await MeasureAsync(profile, ProfilePairs.StartHaActors);
@@ -35,12 +34,12 @@ public sealed class KeepalivedComparisonTests(ITestOutputHelper output)
         Assert.Equal(profile == NetworkProfile.SourceFilter ? EchoTraffic.OpenConnections : 0, own["planned move"].Lost);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("HaActors")]
     [InlineData("keepalived")]
     public void Client_on_the_segment_is_served_after_a_backup_that_was_cut_off_is_lost(string product)
     {
-        Skip.IfNot(LabKeepalived.IsInstalled && File.Exists("/usr/sbin/haproxy"), "needs the Debian packages keepalived and haproxy");
+        Assert.SkipUnless(LabKeepalived.IsInstalled && File.Exists("/usr/sbin/haproxy"), "needs the Debian packages keepalived and haproxy");
         using var network = new ProfileNetwork(NetworkProfile.Forwarding);
         using var traffic = new EchoTraffic(network);
         HandoverSite.Run(network.ClientHost, "sysctl", "-qw", "net.ipv4.neigh.eth0.delay_first_probe_time=1200");

@@ -14,7 +14,7 @@ public sealed class AcceptTests
 {
     private const int Port = 7777;
 
-    [SkippableFact]
+    [Fact]
     public void Vip_with_accept_off_responds_to_ARP_but_drops_packets_and_its_drop_rules_are_removed_afterwards()
     {
         using var hosts = Hosts();
@@ -39,7 +39,7 @@ public sealed class AcceptTests
         Assert.Equal("", Rules("a"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Drop_rules_for_accept_off_survive_an_nftables_ruleset_flush()
     {
         using var hosts = Hosts();
@@ -50,7 +50,7 @@ public sealed class AcceptTests
         Assert.False(CanConnect("client", Vip));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void Nftables_rules_of_a_killed_process_are_removed_by_the_crash_guard_or_at_the_next_start(bool guard)
@@ -114,7 +114,7 @@ public sealed class AcceptTests
     private static IDisposable Hosts()
     {
         var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("client", "10.77.0.1/24"));
-        Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
+        Assert.SkipUnless(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
         VrrpVariant.EnableV6("a", "2001:db8:77::11");
         VrrpVariant.EnableV6("client", "2001:db8:77::1");
         return hosts;

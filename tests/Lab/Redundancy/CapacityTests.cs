@@ -8,7 +8,7 @@ namespace HaActors.Lab.Tests.Redundancy;
 [Trait("Tier", "Release")]
 public sealed class CapacityTests
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData(false, false)]
     [InlineData(true, true)]
     [InlineData(false, true)]

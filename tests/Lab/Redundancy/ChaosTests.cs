@@ -1,7 +1,6 @@
 using HaActors.Lab.Network.Rough;
 using HaActors.Lab.Scenarios;
 using HaActors.Lab.Tests.Redundancy.Interop;
-using Xunit.Abstractions;
 using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
@@ -14,7 +13,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);      // Dialect.Settings
     private static readonly TimeSpan StepDuration = TimeSpan.FromSeconds(1);
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(220)]
     [InlineData(150)]
     public void Network_faults_cause_no_lasting_dual_master_with_keepalived(int priority)

@@ -3,7 +3,6 @@ using System.Net;
 using HaActors.Lab.Network;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Wire;
-using Xunit.Abstractions;
 using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
@@ -14,7 +13,7 @@ public sealed class ClaimTests(ITestOutputHelper output)
 {
     private static readonly MacAddress ConflictingMac = new(0x0200_0000_00ee);
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(Vip)]
     [InlineData(VipV6)]
     public void Conflicting_ARP_announcement_is_reported_with_both_macs_and_the_vip_is_kept(string address)
@@ -31,7 +30,7 @@ public sealed class ClaimTests(ITestOutputHelper output)
         Assert.Equal("a", Holders("a"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Arp_request_from_a_conflicting_host_is_reported_and_clients_relearn_the_owner()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("client", "10.77.0.1/24"), ("rival", "10.77.0.66/24"));
@@ -47,7 +46,7 @@ public sealed class ClaimTests(ITestOutputHelper output)
         Await(() => NeighbourEntry().Contains(MacOf("a"), StringComparison.Ordinal), () => $"the client knows a: {NeighbourEntry()}");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Planned_moves_report_no_address_conflict()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));

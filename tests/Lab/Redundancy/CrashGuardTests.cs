@@ -12,7 +12,7 @@ public sealed class CrashGuardTests
 
     private static readonly int[] Ignored = [1, 2, 3, LabNative.SigTerm];   // SIGHUP, SIGINT, SIGQUIT, SIGTERM
 
-    [SkippableFact]
+    [Fact]
     public void Guard_ignores_termination_signals_and_exits_without_cleanup_when_disposed()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
@@ -29,7 +29,7 @@ public sealed class CrashGuardTests
         Assert.Contains(EngineUnderTest.Vip, LabNetwork.ReadAddresses("a"));
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Gate")]
     public void Guard_removes_only_the_addresses_in_the_latest_list()
     {
@@ -46,7 +46,7 @@ public sealed class CrashGuardTests
             ["10.77.0.101"], LabNetwork.ReadAddresses("a").Where(address => address.StartsWith("10.77.0.10", StringComparison.Ordinal)));
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Gate")]
     public void Guard_removes_the_routes_and_rules_of_vips_and_keeps_those_of_the_machine()
     {
@@ -74,10 +74,10 @@ public sealed class CrashGuardTests
     }
 
     /// <summary>Full lists would total 700 kB, more than can be buffered for the guard.</summary>
-    [SkippableFact]
+    [Fact]
     public void Guard_receives_deltas_instead_of_full_lists()
     {
-        Skip.IfNot(File.Exists("/proc/self/io"), "needs a kernel that counts what processes read");
+        Assert.SkipUnless(File.Exists("/proc/self/io"), "needs a kernel that counts what processes read");
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
         using var guard = StartGuard();
         for (var vips = 1; vips <= 250; vips++)
@@ -86,7 +86,7 @@ public sealed class CrashGuardTests
         Assert.InRange(long.Parse(File.ReadLines($"/proc/{guard.ChildId}/io").First()["rchar:".Length..]), 0, 100_000);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Guard_runs_with_real_time_priority()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));

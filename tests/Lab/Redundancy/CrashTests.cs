@@ -2,7 +2,6 @@ using System.Diagnostics;
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
 using HaActors.Net.Redundancy;
-using Xunit.Abstractions;
 using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
@@ -14,7 +13,7 @@ public sealed class CrashTests(ITestOutputHelper output)
     private const int SigStop = 19;     // asm-generic/signal.h
     private const int SigContinue = 18;
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(true, 500, 500)]        // removed by the guard
     [InlineData(false, 2000, 3000)]     // removed only by address expiry; the kernel tracks IPv6 lifetimes in whole seconds
     [Trait("Tier", "Timed")]
@@ -49,7 +48,7 @@ public sealed class CrashTests(ITestOutputHelper output)
     /// The kernel needs about 20 ms to close each packet socket. A busy machine may count them too late, so one of several attempts must
     /// succeed.
     /// </summary>
-    [SkippableFact]
+    [Fact]
     public void Death_of_a_killed_process_is_detectable_before_its_packet_sockets_are_closed()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
@@ -72,7 +71,7 @@ public sealed class CrashTests(ITestOutputHelper output)
         }
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Timed")]
     public void Suspended_master_loses_its_address_and_regains_it_when_resumed()
     {
@@ -94,7 +93,7 @@ public sealed class CrashTests(ITestOutputHelper output)
         Await(() => Holders("a", "b") == "a", () => "one owner, the better one");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Clean_exit_removes_the_vip_and_stops_the_crash_guard_process()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
@@ -108,7 +107,7 @@ public sealed class CrashTests(ITestOutputHelper output)
         Assert.Equal(0, Processes());
     }
 
-    [SkippableFact]
+    [Fact]
     public void Process_without_optional_capabilities_warns_and_runs()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));

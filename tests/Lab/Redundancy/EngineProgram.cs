@@ -1,7 +1,5 @@
 using System.Diagnostics;
-using System.Reflection;
 using HaActors.Lab.Network;
-using HaActors.Lab.Tests.Worker;
 using HaActors.Net.Redundancy.Runtime;
 using HaActors.Tests.Shared;
 
@@ -12,6 +10,8 @@ namespace HaActors.Lab.Tests.Redundancy;
 /// </summary>
 internal static class EngineProgram
 {
+    public const string Name = "engine";
+
     /// <summary>Starts the program on a lab host. It opens the VIP with the given priority.</summary>
     public static Process Start(string host, byte priority, bool guard, bool accept = true, bool virtualMac = false)
     {
@@ -34,17 +34,9 @@ internal static class EngineProgram
     }
 
     private static string[] Command(byte priority, bool guard, bool accept, bool virtualMac) =>
-        [Environment.ProcessPath!, Assembly.GetExecutingAssembly().Location, $"{priority}", $"{guard}", $"{accept}", $"{virtualMac}"];
+        [Environment.ProcessPath!, Name, $"{priority}", $"{guard}", $"{accept}", $"{virtualMac}"];
 
-    public static void Main(string[] arguments)
-    {
-        if (arguments[0] == SandboxProgram.Name)
-            SandboxProgram.Run(arguments[1..]);
-        else
-            RunEngine(arguments);
-    }
-
-    private static void RunEngine(string[] arguments)
+    public static void Run(string[] arguments)
     {
         var options = new RedundancyOptions { CrashGuard = bool.Parse(arguments[1]), Logger = new TestLogger(Console.Error.WriteLine) };
         using var engine = RedundancyEngine.Start([new RedundancyLink("eth0", null)], options);

@@ -4,7 +4,6 @@ using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
 using HaActors.Net.Model;
 using HaActors.Net.Redundancy;
-using Xunit.Abstractions;
 using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
@@ -13,7 +12,7 @@ namespace HaActors.Lab.Tests.Redundancy;
 [Collection(LabCollection.Name)]
 public sealed class EngineTests(ITestOutputHelper output)
 {
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Timed")]
     public void Link_failure_causes_a_failover_and_no_ping_is_lost_during_the_failback()
     {
@@ -43,7 +42,7 @@ public sealed class EngineTests(ITestOutputHelper output)
         Assert.Equal("a", Holders("a", "b"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Priority_change_moves_the_vip_without_packet_loss()
     {
         using var hosts = Hosts();
@@ -80,7 +79,7 @@ public sealed class EngineTests(ITestOutputHelper output)
         Await(() => backup.Engine.Counters.AdvertsReceived > received + 1, () => "adverts");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Vip_stopped_on_the_master_is_handed_over_without_packet_loss()
     {
         using var hosts = Hosts();
@@ -98,7 +97,7 @@ public sealed class EngineTests(ITestOutputHelper output)
         Assert.Equal(0, Report("closed", probe).Lost);
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Timed")]
     public void Vip_stopped_on_the_master_is_taken_over_even_by_a_backup_with_preempt_off()
     {
@@ -115,7 +114,7 @@ public sealed class EngineTests(ITestOutputHelper output)
         TimeLimits.CheckOutage(Report("released", probe).Longest, 100);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Interface_that_goes_down_and_up_is_used_again()
     {
         using var hosts = Hosts();
@@ -133,7 +132,7 @@ public sealed class EngineTests(ITestOutputHelper output)
         a.AwaitState(VipState.Backup);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Recreated_interface_is_used_again()
     {
         using var hosts = Hosts();
@@ -149,7 +148,7 @@ public sealed class EngineTests(ITestOutputHelper output)
         a.AwaitState(VipState.Backup);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Vip_left_by_a_previous_run_is_removed_and_other_addresses_stay()
     {
         using var hosts = Hosts();
@@ -163,7 +162,7 @@ public sealed class EngineTests(ITestOutputHelper output)
         Assert.Contains("10.77.0.77", LabNetwork.ReadAddresses("b"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Node_whose_vip_is_rejected_by_the_kernel_reports_the_error_and_does_not_replace_the_current_master()
     {
         using var hosts = Hosts();
@@ -179,7 +178,7 @@ public sealed class EngineTests(ITestOutputHelper output)
         Assert.Equal(VipState.Master, b.State);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Master_restores_a_vip_that_was_removed_from_its_interface()
     {
         using var hosts = Hosts();

@@ -9,7 +9,7 @@ namespace HaActors.Lab.Tests.Redundancy;
 /// <summary>Tests two engines with IPv6 VIPs.</summary>
 public sealed class EngineV6Tests
 {
-    [SkippableFact]
+    [Fact]
     public void Ipv4_and_ipv6_addresses_fail_over_together_and_the_client_learns_the_new_mac()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("client", "10.77.0.1/24"));
@@ -28,7 +28,7 @@ public sealed class EngineV6Tests
         Await(() => (Holders("a", "b"), HoldersV6("a", "b")) == ("b", "b"), () => "both addresses moved");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Node_leaves_an_ipv6_vip_to_its_backup_while_it_lacks_the_route_to_the_subnet()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));
@@ -44,7 +44,7 @@ public sealed class EngineV6Tests
         Await(() => VrrpVariant.Vrrp3V6.Holders("a", "b") == "a", () => "a holds it alone");
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Gate")]
     public void Ipv6_vip_returns_to_the_master_after_a_link_failure_and_is_not_left_tentative()
     {
@@ -66,7 +66,7 @@ public sealed class EngineV6Tests
             StringComparison.Ordinal);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Returning_vrrp_address_owner_recovers_from_failed_duplicate_address_detection()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));
@@ -92,7 +92,7 @@ public sealed class EngineV6Tests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public void Carp_backup_over_ipv6_takes_over_when_the_master_shuts_down()
     {
         var vip = CarpSettings() with { Addresses = VrrpVariant.Vrrp3V6.Addresses };

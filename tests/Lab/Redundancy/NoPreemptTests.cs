@@ -8,7 +8,7 @@ public sealed class NoPreemptTests
 {
     private static readonly string[] Hosts = ["h1", "h2"];
 
-    [SkippableFact]
+    [Fact]
     public void Drained_owner_releases_its_vip_and_does_not_reclaim_it()
     {
         using var cluster = LabCluster.Named(Programs.Folder, Hosts);

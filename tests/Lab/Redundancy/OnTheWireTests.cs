@@ -13,10 +13,10 @@ public sealed class OnTheWireTests
 {
     private static readonly MacAddress Mac = new(0x0200_0000_0099);
 
-    [SkippableFact]
+    [Fact]
     public void Tcpdump_shows_valid_adverts_and_one_garp_burst_per_takeover()
     {
-        Skip.IfNot(File.Exists("/usr/bin/tcpdump") || File.Exists("/usr/sbin/tcpdump"), "needs tcpdump: Debian package tcpdump");
+        Assert.SkipUnless(File.Exists("/usr/bin/tcpdump") || File.Exists("/usr/sbin/tcpdump"), "needs tcpdump: Debian package tcpdump");
         using var hosts = Hosts();
         var log = Path.Combine(LabNetwork.StateFolder, "tcpdump.log");
         using var tcpdump = Shell.Start(
@@ -43,7 +43,7 @@ public sealed class OnTheWireTests
         Assert.Equal(1, Regex.Count(text, @"Reply 10\.77\.0\.101 is-at"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Invalid_frames_are_counted_by_drop_reason_and_cause_no_state_change()
     {
         using var hosts = Hosts();
@@ -72,7 +72,7 @@ public sealed class OnTheWireTests
         Assert.Equal(0, a.Engine.Counters.AdvertsReceived);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Valid_frame_with_higher_priority_makes_the_master_yield()
     {
         using var hosts = Hosts();
@@ -86,7 +86,7 @@ public sealed class OnTheWireTests
         Await(() => a.Transitions.Any(transition => transition.Cause == "higher priority heard"), () => "yielding");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Priority_tagged_frame_is_processed_and_other_vlans_are_ignored()
     {
         using var hosts = Hosts();

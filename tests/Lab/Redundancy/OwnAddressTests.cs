@@ -13,7 +13,7 @@ public sealed class OwnAddressTests
     private const string Own = "10.77.0.11";
 
     /// <summary>Simulates a restart of the network service.</summary>
-    [SkippableFact]
+    [Fact]
     public void Restored_primary_address_of_a_node_is_used_as_source_address_and_survives_vip_removal()
     {
         using var hosts = LabFixture.Hosts(("a", $"{Own}/24"));
@@ -31,7 +31,7 @@ public sealed class OwnAddressTests
     }
 
     /// <summary>Without its own address the node has no route to the clients on its network.</summary>
-    [SkippableFact]
+    [Fact]
     public void Node_releases_the_vip_while_its_own_address_is_missing()
     {
         using var hosts = LabFixture.Hosts(("a", $"{Own}/24"), ("b", "10.77.0.12/24"));
@@ -57,7 +57,7 @@ public sealed class OwnAddressTests
         a.AwaitState(VipState.Master);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Externally_removed_vip_is_restored_and_reported()
     {
         using var hosts = LabFixture.Hosts(("a", $"{Own}/24"));
@@ -72,7 +72,7 @@ public sealed class OwnAddressTests
         Assert.Equal($"address {Vip} of VIP web on eth0", Assert.Single(losses).Description);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Owner_keeps_the_vip_and_updates_its_clients_when_its_mac_address_changes()
     {
         const string Mac = "02:00:00:00:00:77";

@@ -9,7 +9,7 @@ namespace HaActors.Lab.Tests.Redundancy;
 /// <summary>Tests the VRRP address owner role and the startup delay against keepalived.</summary>
 public sealed class OwnerTests
 {
-    [SkippableFact]
+    [Fact]
     public void Address_owner_preempts_keepalived_immediately_and_keeps_the_address_after_exit()
     {
         using var hosts = Hosts();
@@ -30,7 +30,7 @@ public sealed class OwnerTests
             StringComparison.Ordinal);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Engine_yields_to_keepalived_with_priority_255()
     {
         using var hosts = Hosts();
@@ -42,7 +42,7 @@ public sealed class OwnerTests
         Await(() => Holders("a", "b") == "b", () => "keepalived holds the address alone");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Node_preempts_keepalived_only_after_its_startup_delay()
     {
         using var hosts = Hosts();

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
-using Xunit.Abstractions;
 using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
@@ -13,7 +12,7 @@ public sealed class ProcessDeathTests(ITestOutputHelper output)
 {
     private static readonly string[] Hosts = ["h1", "h2", "h3"];
 
-    [SkippableFact]
+    [Fact]
     public void Vip_of_a_killed_node_is_taken_over_before_the_master_down_interval_expires()
     {
         using var cluster = LabCluster.Named(Programs.Folder, Hosts);

@@ -9,7 +9,7 @@ namespace HaActors.Lab.Tests.Redundancy;
 /// <summary>Another machine holds the address without advertising it, like an owner with a long advert interval.</summary>
 public sealed class SilentOwnerTests
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void Starting_backup_probes_for_an_existing_vip_owner_and_delays_its_takeover_if_it_gets_a_reply(bool v6)

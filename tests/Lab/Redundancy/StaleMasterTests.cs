@@ -1,7 +1,6 @@
 using HaActors.Lab.Network;
 using HaActors.Lab.Network.Rough;
 using HaActors.Net.Redundancy;
-using Xunit.Abstractions;
 using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
@@ -18,7 +17,7 @@ public sealed class StaleMasterTests(ITestOutputHelper output)
     /// <summary>An address that is not renewed expires after 1-1.25 s. The rest is slack for a busy machine.</summary>
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(2);
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(false)]     // resumes while its address is still assigned
     [InlineData(true)]      // resumes after its address has expired
     public void Suspended_master_does_not_reply_to_ARP_for_a_vip_that_another_node_has_taken_over(bool addressExpired)

@@ -1,6 +1,5 @@
 using HaActors.Lab.Measure;
 using HaActors.Net.Redundancy;
-using Xunit.Abstractions;
 using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
@@ -9,7 +8,7 @@ namespace HaActors.Lab.Tests.Redundancy;
 [Collection(LabCollection.Name)]
 public sealed class SuspicionTests(ITestOutputHelper output)
 {
-    [SkippableFact]
+    [Fact]
     public void False_report_of_a_master_failure_causes_no_takeover_and_no_packet_loss()
     {
         using var network = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("client", "10.77.0.1/24"));

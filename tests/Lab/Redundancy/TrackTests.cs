@@ -3,7 +3,6 @@ using HaActors.Lab.Network;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Tracking;
-using Xunit.Abstractions;
 using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
@@ -12,7 +11,7 @@ namespace HaActors.Lab.Tests.Redundancy;
 [Trait("Tier", "Timed")]
 public sealed class TrackTests(ITestOutputHelper output)
 {
-    [SkippableFact]
+    [Fact]
     public void Vip_is_released_while_a_tracked_interface_has_no_carrier()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("client", "10.77.0.1/24"));

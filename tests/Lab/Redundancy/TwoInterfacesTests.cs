@@ -8,13 +8,13 @@ namespace HaActors.Lab.Tests.Redundancy;
 [Collection(LabCollection.Name)]
 public sealed class TwoInterfacesTests
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]      // the kernel replies through the other interface, which first sends ARP requests for the clients
     public void Vip_resolves_only_to_the_mac_of_its_own_interface_and_shutdown_leaves_no_kernel_state(bool otherFirst)
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("client", "10.77.0.1/24"));
-        Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
+        Assert.SkipUnless(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
         LabNetwork.Connect("a", "eth1", "10.77.0.12/24", network: "eth0");
         if (otherFirst)
         {

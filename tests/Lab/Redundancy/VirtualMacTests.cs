@@ -4,7 +4,6 @@ using HaActors.Lab.Network;
 using HaActors.Lab.Tests.Redundancy.Interop;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Redundancy;
-using Xunit.Abstractions;
 using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
@@ -21,7 +20,7 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
 
     public static VipSettings WithVirtualMac(VipSettings vip) => vip with { VirtualMac = new VirtualMacSettings(Link, FromOwnMac: false) };
 
-    [SkippableFact]
+    [Fact]
     public void Clients_that_miss_gratuitous_ARP_still_reach_the_vip_after_planned_moves_and_a_failover()
     {
         using var hosts = Hosts();
@@ -62,7 +61,7 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
         Assert.Empty(a.DropReasons.Concat(b.DropReasons));
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Gate")]
     public void Each_vip_resolves_only_to_its_own_virtual_mac_and_shutdown_leaves_no_kernel_state()
     {
@@ -98,7 +97,7 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
         Assert.Equal(before, LabNetwork.DumpNetworkState("a"));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void Virtual_mac_interface_of_a_killed_process_is_removed_by_the_crash_guard_or_at_the_next_start(bool guard)
@@ -123,7 +122,7 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
         Await(() => LinkOf("a") == "" && LabNetwork.DumpHandoverState("a") == before, () => LabNetwork.DumpHandoverState("a"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Virtual_mac_interface_is_restored_when_removed_or_down_and_a_foreign_interface_is_untouched()
     {
         using var hosts = Hosts();
@@ -154,10 +153,10 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
         static string InA(params string[] command) => Shell.Run("ip", ["netns", "exec", LabNetwork.NamespaceOf("a"), .. command]);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Removing_a_vip_sends_no_multicast_leave_from_the_virtual_mac()
     {
-        Skip.IfNot(File.Exists("/usr/bin/tcpdump") || File.Exists("/usr/sbin/tcpdump"), "needs tcpdump: Debian package tcpdump");
+        Assert.SkipUnless(File.Exists("/usr/bin/tcpdump") || File.Exists("/usr/sbin/tcpdump"), "needs tcpdump: Debian package tcpdump");
         using var hosts = Hosts();
         using var a = On("a").Open(200, WithVirtualMac(DualStackSettings()));
         a.AwaitState(VipState.Master);
@@ -180,7 +179,7 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
     private static IDisposable Hosts()
     {
         var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("client", $"{Client}/24"));
-        Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
+        Assert.SkipUnless(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
         VrrpVariant.EnableV6("a", "2001:db8:77::11");
         VrrpVariant.EnableV6("b", "2001:db8:77::12");
         VrrpVariant.EnableV6("client", "2001:db8:77::1");

@@ -10,7 +10,7 @@ public sealed class Ipv6OnlyTests
 {
     private const string Vip = "fd77::100";
 
-    [SkippableFact]
+    [Fact]
     public void Nodes_without_IPv4_form_a_cluster_keep_connections_and_fail_over()
     {
         using var lab = LabFixture.Hosts(("h1", "fd77::11/64"), ("h2", "fd77::12/64"), (LabSite.Client, "fd77::1/64"));

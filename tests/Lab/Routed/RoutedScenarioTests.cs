@@ -6,13 +6,13 @@ namespace HaActors.Lab.Tests.Routed;
 [Trait("Tier", "Timed")]
 public sealed class RoutedScenarioTests
 {
-    [SkippableFact]
+    [Fact]
     public void Cloud_provider_route_is_updated_when_the_vip_owner_changes() => AssertPasses(RoutedCommand.Hoster);
 
-    [SkippableFact]
+    [Fact]
     public void Bgp_route_is_updated_when_the_vip_owner_changes()
     {
-        Skip.IfNot(File.Exists("/usr/sbin/bird"), "needs bird: Debian package bird2");
+        Assert.SkipUnless(File.Exists("/usr/sbin/bird"), "needs bird: Debian package bird2");
         AssertPasses(RoutedCommand.Bgp);
     }
 

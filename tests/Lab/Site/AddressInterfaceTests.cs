@@ -19,10 +19,10 @@ public sealed class AddressInterfaceTests
         }
         """;
 
-    [SkippableFact]
+    [Fact]
     public void Imported_address_moves_between_keepalived_and_nodes_and_leaves_a_node_without_its_link()
     {
-        Skip.IfNot(LabKeepalived.IsInstalled, "needs keepalived: Debian package keepalived");
+        Assert.SkipUnless(LabKeepalived.IsInstalled, "needs keepalived: Debian package keepalived");
         using var cluster = LabCluster.Named(Programs.Folder, "a", "b");
         using var hosts = LabFixture.Hosts(cluster, ("k", "10.77.0.13/24"), ("r", "10.77.0.1/24"));
         string[] routers = ["a", "b", "k"];

@@ -9,7 +9,7 @@ public sealed class BanTests
 {
     private const string Banned = "10.77.0.9";
 
-    [SkippableFact]
+    [Fact]
     public void Bans_survive_a_crash_of_all_nodes_and_keep_their_expiry()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 1);

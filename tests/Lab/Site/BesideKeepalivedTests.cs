@@ -6,12 +6,12 @@ namespace HaActors.Lab.Tests.Site;
 /// <summary>Tests docs/migrate/switch-over.md halfway: one machine is a node and the other seed still runs keepalived.</summary>
 public sealed class BesideKeepalivedTests
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData(2)]
     [InlineData(3)]
     public void Single_node_takes_the_vip_and_returns_it_to_keepalived_when_it_is_drained_or_has_no_servers(int version)
     {
-        Skip.IfNot(LabKeepalived.IsInstalled, "needs keepalived: Debian package keepalived");
+        Assert.SkipUnless(LabKeepalived.IsInstalled, "needs keepalived: Debian package keepalived");
         using var site = new SiteUnderTest(nodes: 2, addresses: 1, slowTimers: false);
         var (router, node, address) = (site.Lab.GetNode("h1"), site.Lab.GetNode("h2"), site.Lab.Addresses[0]);
         LabSite.AppendSharedConfig(

@@ -20,7 +20,7 @@ internal sealed class BrowserSession : IAsyncDisposable
     public IPage Page { get; }
 
     /// <summary>Skips the calling test with a reason if no browser is installed.</summary>
-    public static void Require() => Skip.IfNot(File.Exists(Chromium), "needs a browser: Debian package chromium");
+    public static void Require() => Assert.SkipUnless(File.Exists(Chromium), "needs a browser: Debian package chromium");
 
     /// <summary>Opens a node's live page from that node's host.</summary>
     /// <param name="login">USER:PASSWORD.</param>

@@ -7,7 +7,7 @@ namespace HaActors.Lab.Tests.Site;
 [Trait("Tier", "Timed")]
 public sealed class CacheTests
 {
-    [SkippableFact]
+    [Fact]
     public void Caches_combine_misses_outlast_their_servers_and_are_purged_on_all_nodes()
     {
         using var site = new SiteUnderTest(CacheScenario.Nodes, CacheScenario.Addresses);

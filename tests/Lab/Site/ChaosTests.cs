@@ -2,7 +2,6 @@ using HaActors.Lab.Network;
 using HaActors.Lab.Network.Rough;
 using HaActors.Lab.Scenarios;
 using HaActors.Lab.Sites;
-using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Site;
 
@@ -18,7 +17,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
     private static readonly TimeSpan StepDuration = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan HealTimeout = TimeSpan.FromSeconds(60);
 
-    [SkippableFact]
+    [Fact]
     public void Network_faults_cause_no_lasting_dual_master()
     {
         using var site = new SiteUnderTest(nodes: 3, addresses: ChaosVip.All.Count, slowTimers: false);

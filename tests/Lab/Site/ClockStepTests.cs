@@ -2,7 +2,6 @@ using System.Globalization;
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network.Rough;
 using HaActors.Lab.Sites;
-using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Site;
 
@@ -17,10 +16,10 @@ public sealed class ClockStepTests(ITestOutputHelper output)
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
-    [SkippableFact]
+    [Fact]
     public void System_clock_jump_moves_no_vip_and_loses_no_ping()
     {
-        Skip.If(SteppedClock.Library is null, "needs libfaketime: Debian package libfaketime");
+        Assert.SkipWhen(SteppedClock.Library is null, "needs libfaketime: Debian package libfaketime");
         using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowTimers: false);
         var clocks = site.Lab.Nodes.Select(SteppedClock.AttachTo).ToList();
         foreach (var node in site.Lab.Nodes)

@@ -1,13 +1,12 @@
 using HaActors.Lab.Network;
 using HaActors.Lab.Sites;
-using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Site;
 
 /// <summary>Starts clusters from any subset of the nodes, in any order.</summary>
 public sealed class ColdStartTests(ITestOutputHelper output)
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData("h2 h3")]
     [InlineData("h3")]
     [InlineData("h3 h2 h1")]
@@ -31,7 +30,7 @@ public sealed class ColdStartTests(ITestOutputHelper output)
         site.Await("even", () => site.Lab.IsBalanced(nodes));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Clusters_started_in_separate_partitions_merge_when_reconnected()
     {
         using var site = new SiteUnderTest(nodes: 3, addresses: 3, slowTimers: false);

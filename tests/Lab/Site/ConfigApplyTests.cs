@@ -8,7 +8,7 @@ namespace HaActors.Lab.Tests.Site;
 [Trait("Tier", "Gate")]
 public sealed class ConfigApplyTests
 {
-    [SkippableFact]
+    [Fact]
     public void Configuration_change_is_applied_on_all_nodes_or_on_none()
     {
         // A rollout watches each node for as long as its checks may take.

@@ -14,7 +14,7 @@ public sealed class DatabaseVipTests : IDisposable
 
     private readonly List<IDisposable> _open = [];
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Gate")]
     public void Session_of_a_database_outlasts_an_upgrade_and_ends_at_a_move()
     {
@@ -41,7 +41,7 @@ public sealed class DatabaseVipTests : IDisposable
         AssertIsOpen(Connect(site, successor, DatabasePort));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Session_of_a_database_does_not_reach_a_replaced_owner_whose_process_is_stalled()
     {
         var (site, owner, successor) = Start();

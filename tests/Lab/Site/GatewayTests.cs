@@ -8,7 +8,7 @@ public sealed class GatewayTests
 {
     private const string NoNode = "02:00:00:00:00:99";
 
-    [SkippableFact]
+    [Fact]
     public void Owner_corrects_a_wrong_entry_of_the_gateway_and_reports_one_that_it_cannot_correct()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 1);

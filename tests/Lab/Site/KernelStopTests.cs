@@ -6,7 +6,7 @@ namespace HaActors.Lab.Tests.Site;
 [RunsInPairs]
 public sealed class KernelStopTests
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void Stopping_a_node_loses_no_kernel_mode_connection(bool isDrainedBefore)

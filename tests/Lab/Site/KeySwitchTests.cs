@@ -9,7 +9,7 @@ namespace HaActors.Lab.Tests.Site;
 [Trait("Tier", "Timed")]
 public sealed class KeySwitchTests
 {
-    [SkippableFact]
+    [Fact]
     public void Cluster_key_can_be_added_by_a_rolling_restart_without_a_vip_outage()
     {
         using var site = new SiteUnderTest(nodes: 3, addresses: 3);

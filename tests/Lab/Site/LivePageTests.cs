@@ -10,7 +10,7 @@ public sealed class LivePageTests
     private const string Login = "alice:secret";
     private const string Cart = "http://shop.example.com:8088/cart?token=secret", CartServer = "127.0.0.1:1";
 
-    [SkippableFact]
+    [Fact]
     public async Task Web_dashboard_can_drain_a_node_and_move_a_vip_and_shows_a_node_failure()
     {
         BrowserSession.Require();

@@ -12,7 +12,7 @@ public sealed class LostOwnerTests
 
     private static ReadOnlySpan<byte> Request => "GET / HTTP/1.1\r\nHost: lab\r\n\r\n"u8;
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(false, "silence-grace = 3s")]
     [InlineData(true, "silence-grace = 10m, http-silence-grace = 5s")]
     public void Web_client_that_has_sent_is_reset_without_a_retransmission_and_no_other_is(bool isV6, string grace)

@@ -7,11 +7,11 @@ namespace HaActors.Lab.Tests.Site;
 [Trait("Tier", "Release")]
 public sealed class MailClusterTests
 {
-    [SkippableFact]
+    [Fact]
     public void No_acknowledged_message_is_lost_and_only_sessions_of_the_failed_part_end()
     {
         string[] programs = [MailServer.Postfix, "/usr/lib/dovecot/imap", "/usr/lib/dovecot/pop3"];
-        Skip.IfNot(programs.All(File.Exists), "needs Debian packages postfix, dovecot-imapd and dovecot-pop3d");
+        Assert.SkipUnless(programs.All(File.Exists), "needs Debian packages postfix, dovecot-imapd and dovecot-pop3d");
         using var site = new SiteUnderTest(MailScenario.Nodes, MailScenario.Addresses, slowTimers: false);
         var reporter = TimeLimits.CreateReporter();
 

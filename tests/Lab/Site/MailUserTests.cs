@@ -18,7 +18,7 @@ public sealed class MailUserTests
 
     private readonly HashSet<string> _running = [];
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("to")]
     [InlineData("to-nodes")]
     public void No_user_is_on_two_servers_through_a_drain_and_a_power_loss(string key)

@@ -9,7 +9,7 @@ public sealed class MissingInterfaceTests
     private const string Host = "a";
     private const string Address = "10.77.0.11";
 
-    [SkippableFact]
+    [Fact]
     public void Missing_interface_disables_only_its_own_vips_until_it_appears()
     {
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));

@@ -7,7 +7,7 @@ namespace HaActors.Lab.Tests.Site;
 [RunsInPairs]
 public sealed class MoveCrashTests
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData("old")]
     [InlineData("new")]
     [InlineData("old new")]

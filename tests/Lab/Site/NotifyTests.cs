@@ -5,7 +5,7 @@ namespace HaActors.Lab.Tests.Site;
 /// <summary>Tests VIP notify programs on real nodes.</summary>
 public sealed class NotifyTests
 {
-    [SkippableFact]
+    [Fact]
     public void Notify_programs_run_once_and_in_order_for_every_local_vip_transition()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 1);
@@ -44,7 +44,7 @@ public sealed class NotifyTests
             : [];
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("/bin/false", "FAULT")]
     [InlineData("/bin/true", "BACKUP")]
     public void First_notification_follows_the_first_result_of_a_track(string script, string state)
@@ -62,7 +62,7 @@ public sealed class NotifyTests
         Assert.Equal(state, File.ReadLines(notes).First());
     }
 
-    [SkippableFact]
+    [Fact]
     public void Stop_is_notified_for_a_vip_that_has_a_fault()
     {
         using var site = new SiteUnderTest(nodes: 1, addresses: 1);

@@ -7,17 +7,17 @@ namespace HaActors.Lab.Tests.Site;
 [Collection(LabCollection.Name)]
 public sealed class OperationsTests
 {
-    [SkippableFact]
+    [Fact]
     public void Status_and_alerts_agree_with_the_clients_through_an_incident_and_a_drain() => AssertPasses(OperationsScenario.RunShort);
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Release")]
     public void Status_and_alerts_agree_with_the_clients_through_all_incidents_and_planned_work() => AssertPasses(OperationsScenario.Run);
 
     private static void AssertPasses(Action<ScenarioReporter, LabSite> run)
     {
-        Skip.If(OperationsServers.PhpProgram is null, "needs Debian package php-fpm");
-        Skip.IfNot(File.Exists("/usr/bin/redis-server"), "needs Debian package redis-server");
+        Assert.SkipWhen(OperationsServers.PhpProgram is null, "needs Debian package php-fpm");
+        Assert.SkipUnless(File.Exists("/usr/bin/redis-server"), "needs Debian package redis-server");
         StoryTests.AssertScenarioPasses(run, OperationsScenario.Nodes, OperationsScenario.Addresses);
     }
 }

@@ -7,7 +7,7 @@ namespace HaActors.Lab.Tests.Site;
 [Collection(LabCollection.Name)]
 public sealed class PartitionTests
 {
-    [SkippableFact]
+    [Fact]
     public void Both_sides_of_a_partition_serve_their_clients_and_merge_when_it_heals()
     {
         using var site = new SiteUnderTest(nodes: 5, addresses: 5, slowTimers: false);
@@ -25,7 +25,7 @@ public sealed class PartitionTests
         AwaitHealed(site);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Each_vip_keeps_one_owner_while_the_cluster_port_is_blocked_and_the_cluster_recovers_afterwards()
     {
         using var site = new SiteUnderTest(nodes: 5, addresses: 5, slowTimers: false);
@@ -42,7 +42,7 @@ public sealed class PartitionTests
         site.Await("each address has its owner", () => site.Lab.ReadHolders().Count == site.Lab.Addresses.Count);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Cluster_stays_intact_when_only_the_vip_network_is_partitioned_and_the_vips_recover_afterwards()
     {
         using var site = new SiteUnderTest(nodes: 3, addresses: 3, ownClusterNetwork: true, slowTimers: false);

@@ -6,7 +6,7 @@ namespace HaActors.Lab.Tests.Site;
 /// <summary>A false takeover loses no connection, neither on the paused owner nor on its successor.</summary>
 public sealed class PausedOwnerTests
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData("virtual-mac = on")]
     [InlineData("spread = connections")]
     public void Connections_of_both_families_survive_a_pause_of_the_owners_machine(string setting)

@@ -7,7 +7,7 @@ namespace HaActors.Lab.Tests.Site;
 [RunsInPairs, StartsFirst]
 public sealed class PlannedMoveTests
 {
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Gate")]
     public void Vip_move_keeps_existing_connections_and_leaves_no_kernel_state()
     {
@@ -29,7 +29,7 @@ public sealed class PlannedMoveTests
     }
 
     /// <summary>Starting one process per address, sequentially, would be too slow for the connections of a large site.</summary>
-    [SkippableFact]
+    [Fact]
     public void Vip_move_starts_no_child_process()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 10);
@@ -49,7 +49,7 @@ public sealed class PlannedMoveTests
         static string ChildPageFaults(LabNode node) => File.ReadAllText($"/proc/{node.ProcessId}/stat").Split(") ")[1].Split(' ')[8];
     }
 
-    [SkippableFact]
+    [Fact]
     public void Vip_move_keeps_existing_kernel_mode_connections()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2);
@@ -69,7 +69,7 @@ public sealed class PlannedMoveTests
         site.AwaitKernelStateRestored();
     }
 
-    [SkippableFact]
+    [Fact]
     public void Connections_survive_a_stall_of_the_new_owner_after_a_vip_move()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2);
@@ -89,7 +89,7 @@ public sealed class PlannedMoveTests
         Assert.Equal(12, result.Opened);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Move_with_a_preempt_delay_followed_by_a_reload_keeps_connections()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2);
@@ -112,7 +112,7 @@ public sealed class PlannedMoveTests
         site.AwaitKernelStateRestored();
     }
 
-    [SkippableFact]
+    [Fact]
     public void Failback_after_a_startup_delay_keeps_connections()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2);
@@ -134,7 +134,7 @@ public sealed class PlannedMoveTests
         Assert.Equal(8, result.Opened);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Failback_after_a_short_link_failure_keeps_connections()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2);
@@ -156,7 +156,7 @@ public sealed class PlannedMoveTests
             site.Await($"{holder.Name} holds it", () => site.Lab.ReadHolders().GetValueOrDefault(address) == holder.Name);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Move_without_nftables_logs_a_warning_and_loses_no_ping()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2);

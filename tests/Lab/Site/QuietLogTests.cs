@@ -10,7 +10,7 @@ public sealed class QuietLogTests
     // A busy test machine can cause this warning in any process.
     private const string LateWakeupText = "The redundancy thread woke";
 
-    [SkippableFact]
+    [Fact]
     public void Routine_cluster_operations_log_no_warning()
     {
         using var site = new SiteUnderTest(nodes: 3, addresses: 3);

@@ -8,7 +8,7 @@ namespace HaActors.Lab.Tests.Site;
 /// <summary>A killed process leaves sockets in the kernel that could not send their FIN, and that still recognize their segments.</summary>
 public sealed class RestartAfterCrashTests
 {
-    [SkippableFact]
+    [Fact]
     public void Client_of_a_killed_process_learns_of_it_although_its_vip_stays_on_another_node()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 1);

@@ -11,7 +11,7 @@ public sealed class RoutedAddressTests
 {
     private const string Address = "203.0.113.7";
 
-    [SkippableFact]
+    [Fact]
     public void Routed_vip_keeps_its_connections_when_it_moves()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2);

@@ -10,7 +10,7 @@ public sealed class SingleNodePageTests
     private const string Host = "a", Address = "10.77.0.11", Server = "127.0.0.1:8081", Site = "shop.test:8088";
     private const string Service = "a_service_with_a_name_that_is_much_wider_than_a_phone_can_show";
 
-    [SkippableFact]
+    [Fact]
     public async Task Page_asks_before_an_outage_hides_the_operator_from_viewers_and_is_never_good_without_data()
     {
         BrowserSession.Require();

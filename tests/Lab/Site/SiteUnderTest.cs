@@ -13,7 +13,7 @@ internal sealed class SiteUnderTest : IDisposable
     public SiteUnderTest(int nodes, int addresses, bool ownClusterNetwork = false, bool ipv6 = false, bool slowTimers = true)
     {
         LabFixture.Require();
-        Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
+        Assert.SkipUnless(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
         Programs.Find("haactors");
         _lab = LabFixture.CreateLab();
         try

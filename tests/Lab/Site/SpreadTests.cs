@@ -15,7 +15,7 @@ public sealed class SpreadTests
     private const int Connections = 60;
     private const string Spread = "ha.vip-defaults.spread = connections";
 
-    [SkippableFact]
+    [Fact]
     public void Node_failure_loses_only_that_nodes_connections()
     {
         using var site = Start(out var owner);
@@ -43,7 +43,7 @@ public sealed class SpreadTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public void No_connection_is_lost_during_a_node_drain_a_reload_or_a_rolling_restart()
     {
         using var site = Start(out var owner);
@@ -87,7 +87,7 @@ public sealed class SpreadTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public void Enabling_traffic_spreading_on_a_running_cluster_loses_no_connection()
     {
         using var site = new SiteUnderTest(nodes: 3, addresses: 1);
@@ -111,7 +111,7 @@ public sealed class SpreadTests
         Assert.Empty(crowd.Stop().Errors);
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Gate")]
     public void All_datagrams_of_a_client_reach_the_same_node_even_if_fragmented()
     {
@@ -141,7 +141,7 @@ public sealed class SpreadTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public void Externally_removed_kernel_state_is_restored_and_shutdown_leaves_none()
     {
         using var site = Start(out var owner);
@@ -166,7 +166,7 @@ public sealed class SpreadTests
         site.AwaitKernelStateRestored();
     }
 
-    [SkippableFact]
+    [Fact]
     public void Icmp_error_reaches_the_node_that_has_the_affected_connection()
     {
         using var site = Start(out var owner);

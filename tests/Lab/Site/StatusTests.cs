@@ -7,7 +7,7 @@ namespace HaActors.Lab.Tests.Site;
 public sealed class StatusTests
 {
     // An owner that is cut off from a separate cluster network may have lost its servers too.
-    [SkippableTheory]
+    [Theory]
     [InlineData(false, "good: 2 of 2 addresses served")]
     [InlineData(true, "h1 cannot confirm that clients reach")]
     public void Status_check_warns_of_differing_configurations_and_a_blocked_cluster_port(bool hasClusterNetwork, string verdict)

@@ -6,7 +6,7 @@ namespace HaActors.Lab.Tests.Site;
 /// <summary>A two-node gateway with its inside and outside VIPs on different networks.</summary>
 public sealed class TogetherTests
 {
-    [SkippableFact]
+    [Fact]
     public void Outside_vip_fails_over_together_with_the_inside_vip()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2, ownClusterNetwork: true);
@@ -23,7 +23,7 @@ public sealed class TogetherTests
         site.Await("h2 has both", () => Held("h2") == (true, true) && Held("h1") == (false, false));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Split_sync_group_is_reunited_on_one_node_even_with_preempt_off()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2);

@@ -18,7 +18,7 @@ public sealed partial class ListCommandTests
             http-request return status 200 content-type text/plain lf-string "other %[var(txn.area)]"
         """;
 
-    [SkippableFact]
+    [Fact]
     public void Generated_commands_have_the_replies_and_the_effects_that_they_have_in_HAProxy()
     {
         using var twins = new TwinProxies();
@@ -61,7 +61,7 @@ public sealed partial class ListCommandTests
         Assert.Equal(HelpPattern().Matches(twins.Haproxy.Send("help")).Select(name => name.Value).Order(), names.Order());
     }
 
-    [SkippableFact]
+    [Fact]
     public void Key_is_deleted_and_set_only_in_the_current_version()
     {
         using var twins = new TwinProxies();
@@ -75,7 +75,7 @@ public sealed partial class ListCommandTests
         Assert.Matches(@"^\S+ a.test two\n\S+ b.test two\n+$", twins.Node.Send($"show map @1 {map}"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Version_whose_input_has_not_arrived_whole_is_not_committed()
     {
         using var twins = new TwinProxies();
@@ -101,7 +101,7 @@ public sealed partial class ListCommandTests
         Assert.Equal("200 one /", twins.Node.Get(1));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Set_map_switches_the_rules_that_look_up_a_fixed_key()
     {
         using var twins = new TwinProxies();
@@ -128,7 +128,7 @@ public sealed partial class ListCommandTests
         Assert.Equal("503,503,503", Change("set", "Maintenance on"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Script_finds_a_list_by_its_id_and_an_entry_by_its_reference_and_adds_a_payload()
     {
         using var twins = new TwinProxies();
@@ -153,7 +153,7 @@ public sealed partial class ListCommandTests
         Assert.Equal("\nPermission denied\n\nPermission denied\n\n", twins.Node.Send($"operator;show acl {list};clear table www"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Help_desk_finds_and_unblocks_a_client_under_the_name_of_its_table()
     {
         using var twins = new TwinProxies();
@@ -198,7 +198,7 @@ public sealed partial class ListCommandTests
         Assert.Equal("200 one /", Request(5, 1));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Rate_of_a_site_is_cleared_by_key_or_with_the_whole_table_but_not_by_a_filter()
     {
         using var twins = new TwinProxies();

@@ -12,7 +12,7 @@ public sealed class PairToolTests
     private const string ServerAddress = "10.77.0.11";
     private const int ServerPort = 8081;
 
-    [SkippableFact]
+    [Fact]
     public async Task Ansible_waits_on_each_node_for_the_slow_requests_of_that_node()
     {
         Needs.Program("ansible", "ansible");
@@ -45,7 +45,7 @@ public sealed class PairToolTests
         Assert.All(cluster.Nodes, node => Assert.Equal("MAINT 0", ReadServer(node)));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Change_of_a_list_stays_on_its_node_until_a_reload_or_a_new_version_of_the_file()
     {
         using var cluster = LabCluster.Numbered(Programs.Folder, 2);
@@ -85,7 +85,7 @@ public sealed class PairToolTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public void Rollback_resumes_the_changes_of_a_list_whose_file_the_deployment_had_replaced()
     {
         using var cluster = LabCluster.Numbered(Programs.Folder, 2);
@@ -110,7 +110,7 @@ public sealed class PairToolTests
         Assert.All(cluster.Nodes, node => Assert.Equal("403", Get(node).Split(' ')[1]));
     }
 
-    [SkippableFact]
+    [Fact]
     public void List_that_another_key_also_reads_is_not_changed_in_part()
     {
         using var cluster = LabCluster.Numbered(Programs.Folder, 1);

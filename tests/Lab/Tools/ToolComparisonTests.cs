@@ -23,7 +23,7 @@ public sealed class ToolComparisonTests
 
     private static readonly string Tools = Path.GetFullPath("../tools", Programs.Folder);
 
-    [SkippableFact]
+    [Fact]
     public void Ansible_drains_disables_enables_and_weights_a_server()
     {
         Needs.Program("ansible", "ansible");
@@ -39,10 +39,10 @@ public sealed class ToolComparisonTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public void Monitoring_programs_report_the_same_in_three_states()
     {
-        Skip.IfNot(Directory.Exists(Tools), $"needs {Tools}: ./ha test release unpacks the programs");
+        Assert.SkipUnless(Directory.Exists(Tools), $"needs {Tools}: ./ha test release unpacks the programs");
         Needs.Program("prometheus-haproxy-exporter", "prometheus-haproxy-exporter");
         using var twins = Start();
         foreach (var twin in new[] { twins.Haproxy, twins.Node })
@@ -76,10 +76,10 @@ public sealed class ToolComparisonTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public void Filter_of_the_manual_lets_fail2ban_find_only_failed_logins()
     {
-        Skip.IfNot(Directory.Exists(Tools), $"needs {Tools}: ./ha test release unpacks the programs");
+        Assert.SkipUnless(Directory.Exists(Tools), $"needs {Tools}: ./ha test release unpacks the programs");
         using var twins = Start();
         var page = File.ReadAllText(Path.Combine(Programs.Root(AppContext.BaseDirectory), "docs/migrate/tools.md"));
         Directory.CreateDirectory(TwinProxies.PathOf("filter.d"));

@@ -35,7 +35,7 @@ public sealed class BrowserTests
         })
         """;
 
-    [SkippableFact]
+    [Fact]
     public async Task Browser_uses_http2_and_opens_a_websocket()
     {
         BrowserSession.Require();

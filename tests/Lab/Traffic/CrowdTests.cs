@@ -12,7 +12,7 @@ namespace HaActors.Lab.Tests.Traffic;
 [Collection(LabCollection.Name)]
 public sealed class CrowdTests
 {
-    [SkippableFact]
+    [Fact]
     public void Node_keeps_its_vip_when_there_are_more_clients_than_file_descriptors()
     {
         using var lab = LabFixture.CreateLab();
@@ -24,7 +24,7 @@ public sealed class CrowdTests
             TimeSpan.FromSeconds(30));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Node_with_512_MB_serves_clients_while_5000_others_hold_unfinished_heads()
     {
         using var lab = LabFixture.CreateLab();

@@ -15,7 +15,7 @@ public sealed class CurlTests
 
     private readonly int _port = RealService.FreePort();
 
-    [SkippableFact]
+    [Fact]
     public void Each_request_variant_gets_the_expected_response()
     {
         using var nginx = StartNginx();
@@ -35,7 +35,7 @@ public sealed class CurlTests
         Assert.Equal(0, plane.Read().Outcomes[(int)SessionOutcome.BadRequest]);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Large_bodies_arrive_as_they_were_sent()
     {
         using var nginx = StartNginx();
@@ -64,12 +64,12 @@ public sealed class CurlTests
     }
 
     // wrk counts errors, so even one connection lost in a reload would show.
-    [SkippableTheory]
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void Reload_under_load_causes_no_errors(bool isHttp)
     {
-        Skip.IfNot(File.Exists("/usr/bin/wrk"), "needs wrk: Debian package wrk");
+        Assert.SkipUnless(File.Exists("/usr/bin/wrk"), "needs wrk: Debian package wrk");
         using var nginx = StartNginx();
         using var plane = new LoopbackDataPlane(_port, isHttp ? new HttpSettings() : null);
         using var stop = new CancellationTokenSource();
@@ -122,7 +122,7 @@ public sealed class CurlTests
     private RealService StartNginx()
     {
         var nginx = RealService.Prepare("/usr/sbin/nginx", "nginx-light");
-        Skip.IfNot(File.Exists("/usr/bin/curl"), "needs curl: Debian package curl");
+        Assert.SkipUnless(File.Exists("/usr/bin/curl"), "needs curl: Debian package curl");
         nginx.Write("small", "small file\n");
         Directory.CreateDirectory(Path.Combine(nginx.Folder, "put"));
         Shell.Run("chmod", "777", Path.Combine(nginx.Folder, "put"));

@@ -65,7 +65,7 @@ public sealed class Http2ProgramTests
 
     private readonly int _port = RealService.FreePort();
 
-    [SkippableFact]
+    [Fact]
     public void Grpc_calls_are_proxied_with_bidirectional_streams_and_status()
     {
         using var service = RealService.Prepare(Grpc, "python3-grpcio");
@@ -77,13 +77,13 @@ public sealed class Http2ProgramTests
             Run("/usr/bin/python3", "-c", Client, $"{plane.Endpoint}").Trim().Replace('\n', '|'));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void Curl_downloads_from_http1_and_http2_servers(bool useHttp2)
     {
         using var service = RealService.Prepare(Nghttpd, "nghttp2-server");
-        Skip.IfNot(File.Exists("/usr/bin/curl"), "needs curl: Debian package curl");
+        Assert.SkipUnless(File.Exists("/usr/bin/curl"), "needs curl: Debian package curl");
         var bytes = new byte[20_000_000];
         new Random(1).NextBytes(bytes);
         var (file, got) = (Path.Combine(service.Folder, "big"), Path.Combine(service.Folder, "got"));
@@ -101,10 +101,10 @@ public sealed class Http2ProgramTests
     }
 
     // h2load counts errors, so even one stream lost in a reload would show.
-    [SkippableFact]
+    [Fact]
     public void Reload_loses_no_stream()
     {
-        Skip.IfNot(File.Exists("/usr/bin/h2load"), "needs h2load: Debian package nghttp2-client");
+        Assert.SkipUnless(File.Exists("/usr/bin/h2load"), "needs h2load: Debian package nghttp2-client");
         using var service = RealService.Prepare("/usr/sbin/nginx", "nginx-light");
         service.Write("big", "small file\n");
         Start(service, useHttp2: false);

@@ -16,7 +16,7 @@ public sealed class MailTests
     private readonly int _plain = RealService.FreePort();
     private readonly int _proxied = RealService.FreePort();
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(ProxyHeader.None, "127.0.0.1")]
     [InlineData(ProxyHeader.Version1, "127.0.0.2")]
     [InlineData(ProxyHeader.Version2, "127.0.0.2")]

@@ -14,13 +14,13 @@ public sealed class NginxStreamTests
 
     private readonly int _port = RealService.FreePort();
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("--http1.1")]
     [InlineData("--http2-prior-knowledge")]
     public void Large_bodies_and_trailers_pass_to_and_from_an_http2_server(string version)
     {
         using var nginx = RealService.Prepare("/usr/sbin/nginx", "nginx-light");
-        Skip.IfNot(File.Exists("/usr/bin/curl"), "needs curl: Debian package curl");
+        Assert.SkipUnless(File.Exists("/usr/bin/curl"), "needs curl: Debian package curl");
         var put = Path.Combine(nginx.Folder, "put");
         Directory.CreateDirectory(put);
         Shell.Run("chmod", "777", put);
@@ -49,7 +49,7 @@ public sealed class NginxStreamTests
         Assert.Equal(bytes[(Big / 2)..], File.ReadAllBytes(got));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Grpc_calls_pass_with_nginx_in_front_of_or_behind_the_proxy(bool isNginxInFront)

@@ -16,7 +16,7 @@ public sealed class ProxyProtocolTests
     private readonly int _behind = RealService.FreePort();
     private readonly int _nginx = RealService.FreePort();
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void Client_address_is_preserved_across_the_proxy_chain(bool isHttp)
@@ -49,7 +49,7 @@ public sealed class ProxyProtocolTests
     private RealService StartNginx()
     {
         var nginx = RealService.Prepare("/usr/sbin/nginx", "nginx-light");
-        Skip.IfNot(File.Exists("/usr/bin/curl"), "needs curl: Debian package curl");
+        Assert.SkipUnless(File.Exists("/usr/bin/curl"), "needs curl: Debian package curl");
         nginx.StartNginx([_nginx], $$"""
             server {
                 listen 127.0.0.1:{{_nginx}} proxy_protocol;

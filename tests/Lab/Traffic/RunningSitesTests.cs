@@ -17,10 +17,10 @@ public sealed partial class RunningSitesTests
 
     private static string AccessLog => Path.Combine(LabNetwork.StateFolder, "access.log");
 
-    [SkippableFact]
+    [Fact]
     public void Every_response_during_random_reloads_is_that_of_the_old_or_the_new_configuration()
     {
-        Skip.IfNot(File.Exists("/usr/bin/gtlsclient"), "needs gtlsclient: Debian package ngtcp2-client");
+        Assert.SkipUnless(File.Exists("/usr/bin/gtlsclient"), "needs gtlsclient: Debian package ngtcp2-client");
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
         using var guarded = new GuardedFrontends(Host, Address);
         var random = new Random(4);
@@ -62,7 +62,7 @@ public sealed partial class RunningSitesTests
         guarded.AssertHttp3(Guards[^1]);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Route_trace_and_access_log_name_the_site_and_the_address_of_its_server()
     {
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));

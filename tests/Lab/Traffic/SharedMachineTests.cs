@@ -19,7 +19,7 @@ public sealed class SharedMachineTests
     private const string Server = "10.77.0.21";
     private const string Nft = "nft add table inet t; nft add chain inet t c";
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("0.0.0.0", Own)]
     [InlineData(Vip, Vip)]
     public void Udp_flow_already_in_conntrack_reaches_the_server_once_its_frontend_and_vip_exist(string bind, string target)
@@ -36,7 +36,7 @@ public sealed class SharedMachineTests
         site.Await("datagrams arrive", site.HasArrived);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData($"{Nft} '{{ type filter hook forward priority 0; policy drop; }}'", "chain c of table inet t")]
     [InlineData($"{Nft} '{{ type filter hook forward priority 0; }}'; nft add rule inet t c ip daddr {Server} drop", "forward chain")]
     [InlineData($"{Nft} '{{ type filter hook prerouting priority -300; }}'; nft add rule inet t c udp dport 514 notrack", "notrack")]
@@ -53,12 +53,12 @@ public sealed class SharedMachineTests
         site.Await("the problem is cleared", () => site.Problems.Current.IsEmpty);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("iptables-nft")]
     [InlineData("iptables-legacy")]
     public void Docker_style_forward_drop_rules_are_detected_and_the_suggested_command_fixes_them(string iptables)
     {
-        Skip.IfNot(File.Exists($"/usr/sbin/{iptables}"), "needs Debian package iptables");
+        Assert.SkipUnless(File.Exists($"/usr/sbin/{iptables}"), "needs Debian package iptables");
         using var site = new Site(Own);
         Run("a", $"{iptables} -P FORWARD DROP; {iptables} -A FORWARD -i docker0 ! -o docker0 -j ACCEPT;"
             + $" {iptables} -A FORWARD -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT");
@@ -70,10 +70,10 @@ public sealed class SharedMachineTests
         site.Await("datagrams arrive", site.HasArrived);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Bridge_warning_is_raised_only_if_br_netfilter_is_on_and_server_and_client_share_a_bridge_port()
     {
-        Skip.IfNot(File.Exists("/proc/sys/net/bridge/bridge-nf-call-iptables"), "needs the kernel module br_netfilter");
+        Assert.SkipUnless(File.Exists("/proc/sys/net/bridge/bridge-nf-call-iptables"), "needs the kernel module br_netfilter");
         using var site = new Site(Own);
         Run("a", $"ip addr flush dev eth0; ip link add br0 up type bridge; ip link set eth0 master br0; ip addr add {Own}/24 dev br0");
         Run("a", "sysctl -qw net.bridge.bridge-nf-call-iptables=0");
@@ -90,7 +90,7 @@ public sealed class SharedMachineTests
         Assert.Contains("behind port eth0", Inspect(), StringComparison.Ordinal);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Other_traffic_is_forwarded_only_while_ip_forward_is_1()
     {
         using var site = new Site("10.78.0.2");
@@ -105,7 +105,7 @@ public sealed class SharedMachineTests
         site.Await("datagrams arrive", site.HasArrived);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void Forwarding_that_is_on_for_every_interface_is_filtered_only_after_the_previous_release(bool followsRelease012)
@@ -122,12 +122,12 @@ public sealed class SharedMachineTests
         Assert.Equal(followsRelease012, !site.HasArrived());
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("10.78.0.0/24 dev eth0", true)]
     [InlineData($"10.78.0.0/24 via {Own}", false)]
     public void Bridge_switches_other_traffic_but_does_not_route_it(string route, bool passes)
     {
-        Skip.IfNot(File.Exists("/proc/sys/net/bridge/bridge-nf-call-iptables"), "needs the kernel module br_netfilter");
+        Assert.SkipUnless(File.Exists("/proc/sys/net/bridge/bridge-nf-call-iptables"), "needs the kernel module br_netfilter");
         using var site = new Site("10.78.0.2");
         AddPrivateNetwork();
         Run("a", "ip addr flush dev eth0; ip addr flush dev box; ip link add br0 up type bridge; ip link set eth0 master br0;"
@@ -142,7 +142,7 @@ public sealed class SharedMachineTests
         Assert.Equal(passes, site.HasArrived());
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("", true)]
     [InlineData("ip route add 10.77.0.21 dev box", false)]
     public void Server_uses_the_node_as_its_gateway_but_its_address_does_not_pass_on_another_interface(string route, bool passes)
@@ -159,7 +159,7 @@ public sealed class SharedMachineTests
         Assert.Equal(passes, site.HasArrived());
     }
 
-    [SkippableFact]
+    [Fact]
     public void Flow_that_another_program_DNATs_on_the_same_port_keeps_its_source_address()
     {
         using var site = new Site("10.96.0.10");
@@ -212,7 +212,7 @@ public sealed class SharedMachineTests
 
         public Site(string target)
         {
-            Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
+            Assert.SkipUnless(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
             _hosts = LabFixture.Hosts(("a", $"{Own}/24"), ("c", "10.77.0.3/24"), ("s", $"{Server}/24"));
             Run("a", "sysctl -qw net.ipv4.ip_forward=0 net.ipv4.conf.all.send_redirects=0 net.ipv4.conf.eth0.send_redirects=0");
             (_target, _client, _server) = (new IPEndPoint(IPAddress.Parse(target), 514), Bind("c", 0), Bind("s", 514));

@@ -13,11 +13,11 @@ public sealed class SourceClientTests
     private const string Server = "10.78.0.5";
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
-    [SkippableFact]
+    [Fact]
     public void Server_sees_the_address_of_each_client()
     {
-        Skip.IfNot(File.Exists("/usr/sbin/nginx"), "needs nginx: Debian package nginx-light");
-        Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
+        Assert.SkipUnless(File.Exists("/usr/sbin/nginx"), "needs nginx: Debian package nginx-light");
+        Assert.SkipUnless(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
         using var hosts = LabFixture.Hosts((Node, $"{Address}/24"), ("c", "10.77.0.3/24"), ("d", "10.77.0.4/24"), ("web", $"{Server}/24"));
         Shell.Run("ip", "-n", LabNetwork.NamespaceOf(Node), "addr", "add", $"{ServersSide}/24", "dev", "eth0");
         Shell.Run("ip", "-n", LabNetwork.NamespaceOf("web"), "route", "add", "default", "via", ServersSide);

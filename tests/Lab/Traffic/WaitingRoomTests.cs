@@ -4,7 +4,6 @@ using HaActors.Lab.Network;
 using HaActors.Lab.Overload;
 using HaActors.Lab.Tests.Site;
 using HaActors.Tests.Shared;
-using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Traffic;
 
@@ -15,7 +14,7 @@ public sealed class WaitingRoomTests(ITestOutputHelper log)
     private const string Vip = "10.77.0.101", Client = "c", Php = "10.77.0.3:9000";
     private const double CrawlRate = 60, PromptSeconds = 4;
 
-    [SkippableFact]
+    [Fact]
     public void Admitted_visitors_are_served_through_a_crawl_across_a_failover()
     {
         using var cluster = LabCluster.Numbered(Programs.Folder, 2);
@@ -68,7 +67,7 @@ public sealed class WaitingRoomTests(ITestOutputHelper log)
         h2.Kill();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Chromium_without_JavaScript_follows_the_page_to_its_URL()
     {
         BrowserSession.Require();
@@ -122,7 +121,7 @@ public sealed class WaitingRoomTests(ITestOutputHelper log)
     private static string StartSite()
     {
         var program = Directory.GetFiles("/usr/sbin", "php-fpm*").FirstOrDefault();
-        Skip.If(program is null, "needs the Debian package php-fpm");
+        Assert.SkipWhen(program is null, "needs the Debian package php-fpm");
         var root = Directory.CreateDirectory(Path.Combine(LabNetwork.StateFolder, "www")).FullName;
         File.WriteAllText(
             $"{root}/index.php", "<?php usleep(100000); echo 'the page ', $_SERVER['REQUEST_URI'], ' with ', count($_COOKIE), ' cookies';");

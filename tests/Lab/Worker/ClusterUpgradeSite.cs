@@ -2,7 +2,6 @@ using System.Diagnostics;
 using HaActors.Lab.Network;
 using HaActors.Lab.Sites;
 using HaActors.Lab.Tests.Site;
-using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Worker;
 

@@ -1,6 +1,5 @@
 using HaActors.Lab.Network;
 using HaActors.Lab.Sites;
-using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Worker;
 
@@ -11,7 +10,7 @@ public sealed class ClusterUpgradeTests(ITestOutputHelper log)
 {
     private const string PassTrial = """[ "$1" = node ] || exec $real "$@" """ + "\n";
 
-    [SkippableFact]
+    [Fact]
     public async Task Nothing_is_lost_if_the_second_program_cannot_start_and_the_next_command_is_interrupted()
     {
         using var site = new ClusterUpgradeSite(log);
@@ -47,7 +46,7 @@ public sealed class ClusterUpgradeTests(ITestOutputHelper log)
         site.AssertStopLeavesNothing();
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Release")]
     public async Task One_command_upgrades_all_nodes_and_loses_nothing()
     {
@@ -63,7 +62,7 @@ public sealed class ClusterUpgradeTests(ITestOutputHelper log)
         AssertEnds(0, "h1: already upgraded", await site.UpgradeAllAsync());
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Release")]
     public async Task Host_that_is_lost_during_its_pause_costs_only_its_own_connections_and_is_reported()
     {

@@ -23,7 +23,7 @@ public sealed partial class ReplacementTests
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
-    [SkippableFact]
+    [Fact]
     public void Clients_wait_while_a_killed_or_stopped_worker_is_replaced_and_no_worker_outlives_the_node()
     {
         using var cluster = LabCluster.Named(Programs.Folder, "a");
@@ -52,7 +52,7 @@ public sealed partial class ReplacementTests
         Poll.Until(() => StateOf(last) is null or 'Z', Patience, "the worker ends with its node");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Worker_with_a_hung_loop_is_replaced_while_the_node_keeps_its_vip_and_feeds_the_systemd_watchdog()
     {
         using var cluster = LabCluster.Named(Programs.Folder, "a");
@@ -82,7 +82,7 @@ public sealed partial class ReplacementTests
         Assert.True(feeds > 1);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Repeated_failures_move_the_vip_to_another_node()
     {
         using var cluster = LabCluster.Named(Programs.Folder, "a", "b");

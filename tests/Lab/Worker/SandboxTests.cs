@@ -25,7 +25,7 @@ public sealed class SandboxTests : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("")]
     [InlineData("no-landlock")]
     [Trait("Tier", "Gate")]
@@ -40,7 +40,7 @@ public sealed class SandboxTests : IDisposable
         Assert.Equal("", facts["Groups"]);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(WithAmbient, 4321)]
     [InlineData("setpriv --bounding-set -kill", 0)]
     [InlineData("setpriv --bounding-set -setuid", 0)]
@@ -55,7 +55,7 @@ public sealed class SandboxTests : IDisposable
         Assert.Equal($"{user}\t{user}\t{user}\t{user}", facts["Uid"]);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Worker_without_root_and_Landlock_can_only_read_the_files_of_its_account()
     {
         var facts = Run(Ordinary, "no-landlock");
@@ -64,7 +64,7 @@ public sealed class SandboxTests : IDisposable
         Assert.EndsWith("no Landlock", facts["sandbox"]);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(Root)]
     [InlineData(WithAmbient)]
     [InlineData("setpriv --bounding-set -setuid")]
@@ -78,7 +78,7 @@ public sealed class SandboxTests : IDisposable
         Assert.DoesNotContain("sockets", facts["worker may"]);
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Gate")]
     public void Worker_has_all_libraries_of_the_proxy_although_it_cannot_read_the_program() =>
         Assert.Equal("True", Run(Root, "load")["libraries"]);
@@ -132,7 +132,7 @@ public sealed class SandboxTests : IDisposable
             echo "the operator's CAs" >private/ca.pem
             chown -R {owner} .
             mount --bind '{AppContext.BaseDirectory}' private/program
-            mount --bind '{Path.GetDirectoryName(Environment.ProcessPath)}' private/dotnet
+            mount --bind '{RuntimeEnvironment.GetRuntimeDirectory()}/../../..' private/dotnet
             export API_TOKEN=secret SSL_CERT_FILE="$PWD/private/ca.pem" DOTNET_EnableDiagnostics=0
             exec {node} "$PWD/private/dotnet/dotnet" "$PWD/private/program/{Assembly.GetExecutingAssembly().GetName().Name}.dll" \
                 {SandboxProgram.Name} node "$PWD" {option}

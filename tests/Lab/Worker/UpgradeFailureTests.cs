@@ -15,7 +15,7 @@ public sealed class UpgradeFailureTests
 {
     private const string PassTrial = """[ "$1" = node ] || { echo program: a script; echo ready to take over; exit; }""" + "\n";
 
-    [SkippableFact]
+    [Fact]
     public void Node_keeps_serving_if_the_program_or_the_configuration_is_broken()
     {
         using var site = new UpgradeSite();
@@ -54,7 +54,7 @@ public sealed class UpgradeFailureTests
         Poll.Until(() => !LabNetwork.ListProcesses("a").Any(), "no process is left");
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Gate")]
     public void Upgrade_keeps_a_discovered_server_whose_source_is_gone_and_reports_the_old_worker()
     {
@@ -80,7 +80,7 @@ public sealed class UpgradeFailureTests
         string ReadSince() => site.Node.ShowTable("lb").Single(row => row["backend"] == "found")["since"];
     }
 
-    [SkippableFact]
+    [Fact]
     public void Signals_between_the_two_programs_take_effect_after_the_upgrade()
     {
         using var site = new UpgradeSite();
@@ -102,7 +102,7 @@ public sealed class UpgradeFailureTests
         string ReadLog() => File.ReadAllText(site.Node.Log).Split("upgrading: executing")[1];
     }
 
-    [SkippableFact]
+    [Fact]
     public void Nothing_is_left_if_the_new_program_dies()
     {
         using var site = new UpgradeSite();
@@ -115,7 +115,7 @@ public sealed class UpgradeFailureTests
         Assert.Equal(before, ReadKernelState());
     }
 
-    [SkippableFact]
+    [Fact]
     public void Owner_of_a_vip_without_the_relay_is_upgraded_only_after_a_drain()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2);

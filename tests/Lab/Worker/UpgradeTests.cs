@@ -16,7 +16,7 @@ public sealed class UpgradeTests
     private const string SpreadVip = "10.77.0.104";
     private const string V6Vip = "fd77::103";
 
-    [SkippableFact]
+    [Fact]
     public async Task Ten_upgrades_lose_nothing_and_the_stop_drains_the_first_worker_and_leaves_nothing()
     {
         using var site = new UpgradeSite();

@@ -7,7 +7,7 @@ public sealed class WorkerAccessTests
 {
     private const string Address = "10.77.0.11";
 
-    [SkippableFact]
+    [Fact]
     public void Account_of_the_node_is_an_administrator_but_its_worker_and_other_machines_only_read()
     {
         using var hosts = LabFixture.Hosts(("a", $"{Address}/24"), ("c", "10.77.0.3/24"));
@@ -36,7 +36,7 @@ public sealed class WorkerAccessTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public void Worker_only_reads_on_the_haproxy_socket()
     {
         using var hosts = LabFixture.Hosts(("a", $"{Address}/24"), ("c", "10.77.0.3/24"));

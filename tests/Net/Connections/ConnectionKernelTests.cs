@@ -8,13 +8,13 @@ namespace HaActors.Net.Tests.Connections;
 
 public sealed class ConnectionKernelTests
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData("127.0.0.1")]
     [InlineData("::1")]
     public void Sockets_of_both_families_are_listed_while_they_can_send(string text)
     {
         var address = IPAddress.Parse(text);
-        Skip.IfNot(LocalAddresses.ReadAll(includeLoopback: true).Contains(WireAddress.From(address)), $"needs the address {text}");
+        Assert.SkipUnless(LocalAddresses.ReadAll(includeLoopback: true).Contains(WireAddress.From(address)), $"needs the address {text}");
         using var listener = new TcpListener(address, 0);
         listener.Start();
         var endpoint = (IPEndPoint)listener.LocalEndpoint;

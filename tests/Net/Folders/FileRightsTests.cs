@@ -14,7 +14,7 @@ public sealed class FileRightsTests : IDisposable
 
     public void Dispose() => _files.Dispose();
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("true", true)]
     [InlineData("chgrp -R www-data home/v1; chmod -R u=rwX,g=rX,o= home/v1", true)]
     [InlineData("chown -hR www-data: home; chmod -R u=rwX,g=rX,o= home", true)]
@@ -39,7 +39,7 @@ public sealed class FileRightsTests : IDisposable
         Assert.Equal(isServed, FolderProbe.FindFaultInTime(Site) is null);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Key_names_another_account_or_group()
     {
         Arrange("chgrp daemon home/v1/index.html; chmod 640 home/v1/index.html");
@@ -52,7 +52,7 @@ public sealed class FileRightsTests : IDisposable
         Assert.Equal(FileMatch.Unreadable, Open(new FileLookup(Site with { User = "no_such_account" }, "", IsFolder: true)));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Thread_has_its_own_rights_again_after_a_lookup()
     {
         Arrange("true");
@@ -63,7 +63,7 @@ public sealed class FileRightsTests : IDisposable
         Assert.Equal(before, ReadCredentials());
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("ln -s loop home/v1/loop", "loop")]
     [InlineData("mkfifo home/v1/pipe", "pipe")]
     [InlineData("ln -s /dev/zero home/v1/device", "device")]
@@ -86,7 +86,7 @@ public sealed class FileRightsTests : IDisposable
 
     private void Arrange(string change)
     {
-        Skip.IfNot(Environment.IsPrivilegedProcess, "needs root, for files of other accounts");
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, for files of other accounts");
         _files.Write("home/v1/index.html", "page");
         _files.Write("other/index.html", "other");
         var script = $"chmod -R a+rX .; ln -s v1 home/current; chown -hR 4321:4321 home; {change}";

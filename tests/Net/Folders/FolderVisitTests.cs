@@ -39,10 +39,10 @@ public sealed class FolderVisitTests : IDisposable
         Assert.Contains("home/v2/f", Visit("f")[0]);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Closed_parent_of_the_root_counts_after_the_lifetime()
     {
-        Skip.IfNot(Environment.IsPrivilegedProcess, "needs root, for files of other accounts");
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, for files of other accounts");
         Visit("f");
         Run("chown 4321 home; chmod 700 home");
         Assert.StartsWith("File", Visit("f")[0]);
@@ -52,25 +52,25 @@ public sealed class FolderVisitTests : IDisposable
         Assert.StartsWith("Forbidden", Visit("f")[0]);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("a", "a/b/f")]
     [InlineData("a", "a/missing")]
     [InlineData("a/b/f", "a/b/f")]
     public void Shared_walk_needs_the_rights_of_an_owner_above_the_root(string closed, string path)
     {
-        Skip.IfNot(Environment.IsPrivilegedProcess, "needs root, for files of other accounts");
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, for files of other accounts");
         Run($"chown 4321 home; chgrp www-data home/v1/{closed}; chmod 750 home/v1/{closed}");
 
         // The second visit resumes at the root that the first has found.
         Assert.All([.. Visit(path), .. Visit(path)], (string result) => Assert.Matches("^Forbidden .*user 4321", result));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(1)]
     [InlineData(2)]
     public void Shared_walk_finds_the_same_as_separate_walks_while_the_tree_changes(int seed)
     {
-        Skip.IfNot(Environment.IsPrivilegedProcess, "needs root, for files of other accounts");
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, for files of other accounts");
         var random = new Random(seed);
         HashSet<string> matches = [];
         for (var step = 0; step < 80; step++)

@@ -94,10 +94,10 @@ public sealed class ForwardScriptTests
         Assert.DoesNotContain(rules, rule => rule.Contains(" out ", StringComparison.Ordinal));
     }
 
-    [SkippableFact]
+    [Fact]
     public Task Kernel_accepts_every_rule_type_and_counters_start_at_zero() => TestNetworkNamespace.Run(() =>
     {
-        Skip.IfNot(NftLibrary.IsInstalled, "needs libnftables: Debian package libnftables1");
+        Assert.SkipUnless(NftLibrary.IsInstalled, "needs libnftables: Debian package libnftables1");
         using var library = new NftLibrary();
         foreach (var balance in new[] { BalanceAlgorithm.RoundRobin, BalanceAlgorithm.Random, BalanceAlgorithm.Source })
         {

@@ -19,7 +19,7 @@ public sealed class ForwardedSessionTests
     private static readonly PoolServer First = new("s1", IPEndPoint.Parse("10.0.0.1:8001"), 1);
     private static readonly PoolServer Second = new("s2", IPEndPoint.Parse("10.0.0.1:8002"), 1);
 
-    [SkippableFact]
+    [Fact]
     public Task Connection_belongs_to_the_present_server_of_its_address_and_former_names_are_forgotten() => Run(forwarding =>
     {
         using var server = new TcpListener(First.Endpoint);
@@ -38,7 +38,7 @@ public sealed class ForwardedSessionTests
         Assert.Equal(0, forwarding.Read().Servers[("app", "s1")].Total);
     });
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public Task Drained_server_keeps_and_counts_a_flow_until_it_is_moved(bool isSticky) => Run(forwarding =>
@@ -63,7 +63,7 @@ public sealed class ForwardedSessionTests
         AwaitCounts(forwarding, "s1=0 s2=0");
     });
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("0.0.0.0:53", "127.0.0.53:53", "10.0.0.2:53")]
     [InlineData("[::]:53", "[::1]:53", "[2001:db8::2]:53")]
     public Task Wildcard_bind_leaves_loopback_alone(string bind, string loopback, string server) => Run(forwarding =>
@@ -107,7 +107,7 @@ public sealed class ForwardedSessionTests
 
     private static Task Run(Action<KernelForwarding> test) => TestNetworkNamespace.Run(() =>
     {
-        Skip.IfNot(NftLibrary.IsInstalled, "needs libnftables: Debian package libnftables1");
+        Assert.SkipUnless(NftLibrary.IsInstalled, "needs libnftables: Debian package libnftables1");
         TestNetworkNamespace.Ip("link set lo up");
         TestNetworkNamespace.Ip("addr add 10.0.0.1/16 dev lo");
         using var forwarding = new KernelForwarding(new KernelDriftEvents(), NullLogger.Instance);

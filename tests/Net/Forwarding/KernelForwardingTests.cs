@@ -21,7 +21,7 @@ public sealed class KernelForwardingTests
     private const string Forwarding = "net/ipv4/conf/eth0/forwarding";
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public Task Kernel_state_deleted_by_another_program_is_restored_and_then_removed_on_dispose(bool ownsTables) => Run(nft =>
@@ -54,7 +54,7 @@ public sealed class KernelForwardingTests
         bool HasLostTable() => losses.Contains($"nftables table {ForwardScript.Table}");
     });
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(BalanceAlgorithm.Source, 1)]
     [InlineData(BalanceAlgorithm.RoundRobin, 0)]
     public Task Conntrack_tcp_be_liberal_is_set_only_while_connections_can_move_between_nodes(BalanceAlgorithm balance, int expected) =>
@@ -86,7 +86,7 @@ public sealed class KernelForwardingTests
     public void Pause_between_polls_grows_with_the_poll_duration_up_to_10_seconds(long took, long pause) =>
         Assert.Equal(pause, KernelForwarding.NextPollDelay(took));
 
-    [SkippableFact]
+    [Fact]
     public Task Frontend_that_fails_to_open_leaves_no_nftables_table_or_sysctl_change() => Run(nft =>
     {
         using var forwarding = new KernelForwarding(new KernelDriftEvents(), NullLogger.Instance);
@@ -100,7 +100,7 @@ public sealed class KernelForwardingTests
     });
 
     /// <summary>This host will never see these connections close.</summary>
-    [SkippableFact]
+    [Fact]
     public Task Connections_to_a_removed_address_are_not_counted() => Run(_ =>
     {
         TestNetworkNamespace.Ip("link set lo up");
@@ -120,7 +120,7 @@ public sealed class KernelForwardingTests
         Poll.Until(() => forwarding.Read().Sessions == 0, TestTimeout);
     });
 
-    [SkippableFact]
+    [Fact]
     public Task Next_start_removes_kernel_state_left_by_a_crash() => Run(nft =>
     {
         Assert.True(nft.TryRun($"add table inet {ForwardScript.Table}", out _));
@@ -135,7 +135,7 @@ public sealed class KernelForwardingTests
         Assert.Equal("", tables);
     });
 
-    [SkippableFact]
+    [Fact]
     public Task Tables_of_a_rule_set_from_an_earlier_boot_neither_revert_settings_nor_block_the_start() => Run(nft =>
     {
         SystemSettings.Write(Forwarding, 1);
@@ -149,7 +149,7 @@ public sealed class KernelForwardingTests
     });
 
     /// <summary>Docker and libvirt turn forwarding on only if they find it off.</summary>
-    [SkippableFact]
+    [Fact]
     public Task Shutdown_leaves_ip_forwarding_on_if_another_program_enabled_it_after_startup() => Run(nft =>
     {
         using (var forwarding = new KernelForwarding(new KernelDriftEvents(), NullLogger.Instance))
@@ -164,7 +164,7 @@ public sealed class KernelForwardingTests
         Assert.Equal("", tables);
     });
 
-    [SkippableFact]
+    [Fact]
     public Task Shutdown_disables_ip_forwarding_only_on_interfaces_where_this_node_enabled_it() => Run(_ =>
     {
         const string later = "net/ipv4/conf/eth2/forwarding";
@@ -183,7 +183,7 @@ public sealed class KernelForwardingTests
         Assert.Empty(losses);
     });
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(0)]
     [InlineData(1)]
     public Task Cleanup_after_a_crash_leaves_ip_forwarding_on_if_another_program_enabled_it_after_startup(int global) => Run(_ =>
@@ -192,7 +192,7 @@ public sealed class KernelForwardingTests
         var forwarding = new InterfaceForwarding(nft);
         Assert.Null(forwarding.Enable());
         var guard = CrashGuard.TryStart(out var missing);
-        Skip.If(guard is null, missing);
+        Assert.SkipWhen(guard is null, $"{missing}");
         guard.SetCleanupItems(forwarding.GuardItems);
         SystemSettings.Write(IpForward, global);
 
@@ -201,10 +201,10 @@ public sealed class KernelForwardingTests
         Assert.Equal(global, SystemSettings.Read(Forwarding));
     });
 
-    [SkippableFact]
+    [Fact]
     public Task Replicated_connection_is_killed_only_by_the_owner_of_its_address() => Run(_ =>
     {
-        Skip.IfNot(File.Exists("/usr/sbin/conntrack"), "needs conntrack: Debian package conntrack");
+        Assert.SkipUnless(File.Exists("/usr/sbin/conntrack"), "needs conntrack: Debian package conntrack");
         using var forwarding = new KernelForwarding(new KernelDriftEvents(), NullLogger.Instance);
         forwarding.ReplacePool(
             new ServerPool("app", BalanceAlgorithm.RoundRobin, [new PoolServer("s1", IPEndPoint.Parse("10.0.0.5:80"), 1)]));
@@ -222,7 +222,7 @@ public sealed class KernelForwardingTests
 
     private static Task Run(Action<NftLibrary> test) => TestNetworkNamespace.Run(() =>
     {
-        Skip.IfNot(NftLibrary.IsInstalled, "needs libnftables: Debian package libnftables1");
+        Assert.SkipUnless(NftLibrary.IsInstalled, "needs libnftables: Debian package libnftables1");
         using var nft = new NftLibrary();
         SystemSettings.Write(IpForward, 0);
         test(nft);

@@ -16,7 +16,7 @@ public sealed class StickyForwardingTests
     private static readonly PoolServer First = new("s1", IPEndPoint.Parse("10.0.0.1:8001"), 1);
     private static readonly PoolServer Second = new("s2", IPEndPoint.Parse("10.0.0.1:8002"), 1);
 
-    [SkippableFact]
+    [Fact]
     public Task Client_sticks_to_its_server_until_the_server_becomes_unusable() => Run((use, serverOf) =>
     {
         use([First, Second], []);
@@ -38,7 +38,7 @@ public sealed class StickyForwardingTests
         Assert.Equal(["s2", "s1"], [serverOf(1), serverOf(4)]);
     });
 
-    [SkippableFact]
+    [Fact]
     public Task Sticky_client_moves_off_a_backup_server_when_an_active_server_returns() => Run((use, serverOf) =>
     {
         var backup = Second with { Backup = true };
@@ -50,7 +50,7 @@ public sealed class StickyForwardingTests
         Assert.Equal("s1", serverOf(1));
     });
 
-    [SkippableFact]
+    [Fact]
     public Task New_clients_are_still_served_when_the_stick_table_is_full() => Run((use, serverOf) =>
     {
         use([First], []);
@@ -61,7 +61,7 @@ public sealed class StickyForwardingTests
     /// <param name="test">Receives an action that sets the open and the draining servers, and a function that connects a client.</param>
     private static Task Run(Action<Action<PoolServer[], PoolServer[]>, Func<int, string>> test) => TestNetworkNamespace.Run(() =>
     {
-        Skip.IfNot(NftLibrary.IsInstalled, "needs libnftables: Debian package libnftables1");
+        Assert.SkipUnless(NftLibrary.IsInstalled, "needs libnftables: Debian package libnftables1");
         TestNetworkNamespace.Ip("link set lo up");
         TestNetworkNamespace.Ip("addr add 10.0.0.1/16 dev lo");
         using var first = new TcpListener(First.Endpoint);

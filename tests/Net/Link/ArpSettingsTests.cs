@@ -14,14 +14,14 @@ public sealed class ArpSettingsTests
 {
     private const string ArpIgnore = "net/ipv4/conf/eth0/arp_ignore";
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("addr add 192.0.2.1/32 dev lo", 0, 3)]
     [InlineData("addr add 192.0.2.1/32 dev lo", 1, 1)]
     [InlineData("addr add 10.77.0.101/32 dev lo", 0, 1)]
     [InlineData("addr add 10.77.0.101/32 dev eth0 scope host", 0, 1)]
     public Task Other_interfaces_keep_their_arp_replies_unless_that_would_harm(string address, int forAll, int expected) => Run(() =>
     {
-        Skip.IfNot(NftLibrary.IsInstalled, "needs libnftables: Debian package libnftables1");
+        Assert.SkipUnless(NftLibrary.IsInstalled, "needs libnftables: Debian package libnftables1");
         TestNetworkNamespace.Ip(address);
         SystemSettings.Write("net/ipv4/conf/all/arp_ignore", forAll);
         using var nft = new Nft();
@@ -34,7 +34,7 @@ public sealed class ArpSettingsTests
         Assert.Equal(0, SystemSettings.Read(ArpIgnore));
     });
 
-    [SkippableFact]
+    [Fact]
     public Task Replies_are_narrowed_for_a_virtual_mac() => Run(() =>
     {
         var settings = new ArpSettings();
@@ -47,7 +47,7 @@ public sealed class ArpSettingsTests
         Assert.Equal(0, SystemSettings.Read(ArpIgnore));
     });
 
-    [SkippableFact]
+    [Fact]
     public Task Vip_follows_the_own_address_and_is_told_from_one_of_dhcp() => Run(() =>
     {
         TestNetworkNamespace.Ip("addr add 10.77.0.11/32 dev eth0 valid_lft 600 preferred_lft 600");

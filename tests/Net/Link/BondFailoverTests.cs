@@ -21,7 +21,7 @@ public sealed class BondFailoverTests
         Assert.Equal(TimeSpan.FromMilliseconds(expected), FindTime(links, index));
     }
 
-    [SkippableFact]
+    [Fact]
     public Task Interface_without_a_bond_does_not_wait() => TestNetworkNamespace.Run(() =>
         Assert.Equal(TimeSpan.Zero, ReadTime(Net.Link.InterfaceInfo.Find("eth0")!.Index)));
 }

@@ -13,7 +13,7 @@ public sealed class InterfaceInfoTests
         Assert.Contains(0x7f000001u, info.Addresses);
     }
 
-    [SkippableFact]
+    [Fact]
     public Task Own_address_list_excludes_host_scoped_vips_but_includes_addresses_with_a_lifetime() => TestNetworkNamespace.Run(() =>
     {
         TestNetworkNamespace.Ip("addr add 10.77.0.11/24 dev eth0 valid_lft 600 preferred_lft 600");

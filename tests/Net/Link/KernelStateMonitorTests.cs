@@ -33,7 +33,7 @@ public sealed class KernelStateMonitorTests
     }
 
     /// <summary>Covers rounding on kernels with HZ = 250, such as Debian's.</summary>
-    [SkippableFact]
+    [Fact]
     public Task Sysctl_of_a_virtual_mac_interface_is_reported_only_after_an_external_change() => TestNetworkNamespace.Run(() =>
     {
         var links = new VirtualLinks(new ArpSettings(), _states);
@@ -49,7 +49,7 @@ public sealed class KernelStateMonitorTests
         Assert.Null(Assert.Single(_losses).Error);
     });
 
-    [SkippableFact]
+    [Fact]
     public Task Loopback_address_without_an_origin_tag_is_not_reported_as_missing() => TestNetworkNamespace.Run(() =>
     {
         using var loopback = new LoopbackAddresses();
@@ -64,7 +64,7 @@ public sealed class KernelStateMonitorTests
         Assert.Empty(_losses);
     });
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("10.0.0.1")]
     [InlineData("fd00::1")]
     public Task Loopback_address_added_by_the_operator_is_not_removed(string address) => TestNetworkNamespace.Run(() =>
@@ -79,7 +79,7 @@ public sealed class KernelStateMonitorTests
         Assert.Contains($" {address}/", TestNetworkNamespace.Ip("addr show dev lo permanent"), StringComparison.Ordinal);
     });
 
-    [SkippableFact]
+    [Fact]
     public Task Arp_setting_that_another_program_raised_is_not_reverted() => TestNetworkNamespace.Run(() =>
     {
         SystemSettings.Write(ArpIgnore, 0);
@@ -89,7 +89,7 @@ public sealed class KernelStateMonitorTests
         Assert.Equal(2, SystemSettings.Read(ArpIgnore));
     });
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("net.ipv4.conf.eth0.arp_ignore = 1", 1)]
     [InlineData("-net/ipv4/conf/*/arp_ignore=1", 1)]
     [InlineData("# net.ipv4.conf.eth0.arp_ignore = 1", 0)]

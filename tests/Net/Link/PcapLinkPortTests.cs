@@ -14,7 +14,7 @@ public sealed class PcapLinkPortTests
 {
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
 
-    [SkippableFact]
+    [Fact]
     public Task Frames_dropped_by_a_slow_receiver_are_counted() => Run(() =>
     {
         using var resume = new ManualResetEventSlim();
@@ -32,7 +32,7 @@ public sealed class PcapLinkPortTests
     });
 
     /// <summary>The redundancy thread sends frames, so one stuck interface must not stall the addresses of all others.</summary>
-    [SkippableFact]
+    [Fact]
     public Task Send_fails_without_blocking_when_the_queue_is_full() => Run(() =>
     {
         using var cable = new Cable();
@@ -46,7 +46,7 @@ public sealed class PcapLinkPortTests
     });
 
     /// <summary>The engine gives this thread real-time priority, which a pool thread must never have.</summary>
-    [SkippableFact]
+    [Fact]
     public Task Frames_arrive_on_a_dedicated_thread() => Run(() =>
     {
         using var threads = new BlockingCollection<Thread>();
@@ -59,7 +59,7 @@ public sealed class PcapLinkPortTests
         Assert.False(thread.IsThreadPoolThread);
     });
 
-    [SkippableFact]
+    [Fact]
     public Task Adverts_and_gratuitous_ARP_overtake_queued_traffic() => Run(() =>
     {
         using var arrived = new CountdownEvent(2);
@@ -83,7 +83,7 @@ public sealed class PcapLinkPortTests
         Assert.InRange(Received("eth0"), 2, waiting / 2);
     });
 
-    [SkippableFact]
+    [Fact]
     public Task Packet_capture_stops_when_its_interface_is_deleted() => Run(() =>
     {
         using var ended = new ManualResetEventSlim();

@@ -40,7 +40,7 @@ internal static partial class TestNetworkNamespace
 
     /// <summary>Gives an interface a queueing discipline; skips the test where the kernel does not have it.</summary>
     public static void AddQdisc(string name, string discipline, bool isRoot = true) =>
-        Skip.If(
+        Assert.SkipWhen(
             Start("tc", $"qdisc add dev {name} {(isRoot ? "root " : "")}{discipline}").Status != 0, $"this kernel cannot do: {discipline}");
 
     private static (int Status, string Output) Start(string program, string arguments)

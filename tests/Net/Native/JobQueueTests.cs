@@ -8,7 +8,7 @@ public sealed class JobQueueTests
 {
     private const int Fifo = 1;     // SCHED_FIFO, linux/sched.h
 
-    [SkippableFact]
+    [Fact]
     public void Only_urgent_jobs_run_with_real_time_priority()
     {
         var policies = new List<int>();
@@ -25,7 +25,7 @@ public sealed class JobQueueTests
         thread.Start();
         thread.Join();
 
-        Skip.If(policies.All(policy => policy != Fifo), "needs CAP_SYS_NICE");
+        Assert.SkipWhen(policies.All(policy => policy != Fifo), "needs CAP_SYS_NICE");
         Assert.Equal([0, Fifo, Fifo, 0], policies);
     }
 

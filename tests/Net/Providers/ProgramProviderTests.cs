@@ -52,7 +52,7 @@ public sealed class ProgramProviderTests : IDisposable
         Assert.EndsWith("An error occurred", error.Message);
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Full")]
     public async Task Example_script_for_OVH_signs_with_the_time_of_the_API_and_reports_its_errors()
     {

@@ -189,5 +189,5 @@ public sealed class MachineTableTests
     [Fact]
     public void Transition_test_cases_cover_every_state_event_timer_and_protocol() => Assert.Empty(
         Times.Keys.SelectMany(protocol => MachineTable.Complete(AdvertPriorities).Select(cell => (protocol, cell.State, cell.Event)))
-            .Except(Cells().Select(row => ((RedundancyProtocol)row[0], (VipState)row[1], (string)row[2]))));
+            .Except(Cells().Select(row => (row.Data.Item1, row.Data.Item2, row.Data.Item3))));
 }

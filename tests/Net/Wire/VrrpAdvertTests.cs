@@ -92,7 +92,7 @@ public sealed class VrrpAdvertTests
             DropReason.None, DropReason.OwnFrame, DropReason.UnknownVrid, DropReason.OtherProtocol, DropReason.BadAuthentication,
             DropReason.OtherInterval, DropReason.OtherAddresses, DropReason.QueueFull, DropReason.UnknownPeer,
         ];
-        Assert.Equal(Enum.GetValues<DropReason>().Except(ofReceiver), Rejected().Select(row => (DropReason)row[0]).Distinct().Order());
+        Assert.Equal(Enum.GetValues<DropReason>().Except(ofReceiver), Rejected().Select(row => row.Data.Item1).Distinct().Order());
     }
 
     [Fact]

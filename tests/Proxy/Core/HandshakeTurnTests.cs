@@ -151,7 +151,7 @@ public sealed class HandshakeTurnTests : IDisposable
         WaitUntil(() => proxy.Www.Sessions <= 1, "the others to end");
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Full")]
     public async Task Http3_clients_complete_their_handshakes_from_the_queue()
     {

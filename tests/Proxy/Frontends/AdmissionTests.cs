@@ -79,7 +79,7 @@ public sealed class AdmissionTests : IDisposable
         client.Expect("HEADERS 1 :status=200 content-length=2", "DATA 1 end ok", "end");
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     [Trait("Tier", "Full")]

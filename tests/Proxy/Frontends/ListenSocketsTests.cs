@@ -69,10 +69,10 @@ public sealed class ListenSocketsTests
             new IPEndPoint(IPAddress.Parse("192.0.2.1"), port), new IPEndPoint(IPAddress.Parse("2001:db8::1"), port)));
     }
 
-    [SkippableFact]
+    [Fact]
     public void IPv4_and_IPv6_wildcard_binds_can_use_the_same_port()
     {
-        Skip.IfNot(Socket.OSSupportsIPv6, "this machine has no IPv6");
+        Assert.SkipUnless(Socket.OSSupportsIPv6, "this machine has no IPv6");
         using var plane = new DataPlane(2);
         var port = FreePort().Port;
         plane.OpenFrontend(Frontend(new IPEndPoint(IPAddress.Any, port), new IPEndPoint(IPAddress.IPv6Any, port)));

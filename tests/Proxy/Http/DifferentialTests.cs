@@ -23,7 +23,7 @@ public sealed class DifferentialTests : IDisposable
         _server.Listen();
     }
 
-    [SkippableFact]
+    [Fact]
     public void Requests_that_haproxy_rejects_are_also_rejected_except_for_listed_differences()
     {
         var endpoint = FreePort();
@@ -43,7 +43,7 @@ public sealed class DifferentialTests : IDisposable
         Compare(endpoint);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Requests_that_nginx_rejects_are_also_rejected_except_for_listed_differences()
     {
         var endpoint = FreePort();
@@ -142,7 +142,7 @@ public sealed class DifferentialTests : IDisposable
 
     private void Start(string program, string package, IPEndPoint endpoint, params string[] arguments)
     {
-        Skip.IfNot(File.Exists(program), $"needs {program}: Debian package {package}");
+        Assert.SkipUnless(File.Exists(program), $"needs {program}: Debian package {package}");
         _proxy = Process.Start(program, arguments);
         WaitUntil(() => Listens(endpoint), $"{program} to listen");
     }

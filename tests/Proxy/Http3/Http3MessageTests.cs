@@ -13,7 +13,7 @@ namespace HaActors.Proxy.Tests.Http3;
 [Trait("Tier", "Full")]
 public sealed class Http3MessageTests
 {
-    [SkippableFact]
+    [Fact]
     public async Task Interim_head_and_trailers_reach_the_client_and_the_log_names_the_version()
     {
         using var site = new Http3Site();
@@ -31,7 +31,7 @@ public sealed class Http3MessageTests
         Assert.True(site.Proxy.Www is { Http1Requests: 0, Http2Requests: 0, Http3Requests: 1 });
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void Client_has_ten_minutes_to_read_an_acknowledged_response(bool isDraining)
@@ -76,7 +76,7 @@ public sealed class Http3MessageTests
         });
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("")]
     [InlineData("--max-stream-data-bidi-local=20K --max-stream-window=20K")]
     [InlineData("--max-data=20K --max-window=20K")]
@@ -97,14 +97,14 @@ public sealed class Http3MessageTests
         Assert.Equal(SHA256.HashData(body), SHA256.HashData(await File.ReadAllBytesAsync(site.PathOf("file"))));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Connection_serves_more_requests_than_may_run_at_once()
     {
         using var site = new Http3Site(isLocal: true);
         Assert.Equal(350, Regex.Count(await site.RequestAsync("-n 350"), Regex.Escape(Ok)));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Concurrent_responses_share_a_slow_path()
     {
         using var site = new Http3Site();
@@ -124,7 +124,7 @@ public sealed class Http3MessageTests
         Assert.InRange(streams.Zip(streams.Skip(1)).Count(pair => pair.First != pair.Second), 30, streams.Count);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Truncated_response_resets_the_stream()
     {
         using var site = new Http3Site();
@@ -134,7 +134,7 @@ public sealed class Http3MessageTests
         Assert.Matches("rx .* RESET_STREAM.*0x102", await client);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(20_000)]
     [InlineData(40_000)]
     public async Task Long_target_gets_414(int length)
@@ -143,7 +143,7 @@ public sealed class Http3MessageTests
         Assert.Contains("[:status: 414]", await site.RequestAsync(path: new string('a', length)));
     }
 
-    [SkippableFact]
+    [Fact]
     public void AltSvc_names_the_port_of_the_visitor_and_is_sent_only_while_the_listener_serves_Http3()
     {
         Http3Site.Require();

@@ -39,7 +39,7 @@ internal sealed class Http3Site : IDisposable
     {
         Needs.Program("gtlsclient", "ngtcp2-client");
         var problem = QuicLibraries.FindProblem();
-        Skip.If(problem is not null, problem);
+        Assert.SkipWhen(problem is not null, $"{problem}");
     }
 
     public string PathOf(string file) => Path.Combine(Authority.Folder, file);

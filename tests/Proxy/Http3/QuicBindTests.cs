@@ -7,7 +7,7 @@ namespace HaActors.Proxy.Tests.Http3;
 [Trait("Tier", "Full")]
 public sealed class QuicBindTests
 {
-    [SkippableFact]
+    [Fact]
     public async Task Bind_beside_a_wildcard_gets_the_new_clients_of_its_address_and_lets_open_requests_finish()
     {
         using var site = new Http3Site();

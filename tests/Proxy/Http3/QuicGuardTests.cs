@@ -23,7 +23,7 @@ public sealed class QuicGuardTests
     private static readonly LimitSettings OneConnection =
         new("l", new LimitKey(StickKey.Source), LimitCount.Connections, 1, TimeSpan.FromHours(1), new LimitAction.Reject());
 
-    [SkippableFact]
+    [Fact]
     public async Task Limits_count_only_validated_addresses()
     {
         using var site = new Http3Site(isLocal: true);
@@ -38,7 +38,7 @@ public sealed class QuicGuardTests
         Assert.Equal(1, site.Proxy.Www.Denied);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Banned_address_gets_no_reply()
     {
         using var site = new Http3Site();
@@ -50,7 +50,7 @@ public sealed class QuicGuardTests
         Assert.Equal(0, site.Proxy.Www.Total + socket.Available);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Silent_address_gets_at_most_three_times_its_bytes_and_times_out()
     {
         using var site = new Http3Site();
@@ -70,7 +70,7 @@ public sealed class QuicGuardTests
         Assert.InRange(received, 1, 3 * sent);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Unfinished_handshakes_lead_to_Retry()
     {
         using var site = new Http3Site();
@@ -82,7 +82,7 @@ public sealed class QuicGuardTests
         Assert.True(site.Proxy.Www.Total >= QuicListener.MaxUnvalidated);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Client_is_served_after_a_Retry_when_memory_is_short()
     {
         using var site = new Http3Site(isLocal: true, Budget);
@@ -106,7 +106,7 @@ public sealed class QuicGuardTests
         Assert.False(QuicTokens.ReadRetry(token, client, next, now: 60_000).HasValue);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Stalled_client_is_evicted_when_memory_runs_out()
     {
         using var site = new Http3Site(memory: Budget);
@@ -123,7 +123,7 @@ public sealed class QuicGuardTests
         site.Proxy.Plane.RunOnEveryLoop((loop, _) => loop.Memory.Release(Budget));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Client_keeps_its_download_at_a_new_address_where_the_limits_then_count_it()
     {
         using var site = new Http3Site();
@@ -150,7 +150,7 @@ public sealed class QuicGuardTests
             "the new address");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Client_that_missed_the_end_of_its_connection_gets_a_stateless_reset()
     {
         using var site = new Http3Site();
@@ -165,7 +165,7 @@ public sealed class QuicGuardTests
         Assert.Contains(" SR token=", await client);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Damaged_datagrams_do_no_harm()
     {
         using var site = new Http3Site(isLocal: true);
@@ -183,7 +183,7 @@ public sealed class QuicGuardTests
         Assert.Contains(Ok, await site.RequestAsync());
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Exception_at_any_step_ends_only_its_connection_and_leaks_nothing()
     {
         using var site = new Http3Site(isLocal: true);

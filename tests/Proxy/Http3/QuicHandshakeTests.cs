@@ -10,7 +10,7 @@ public sealed class QuicHandshakeTests
 {
     private const string Only = "--ciphers=NORMAL:-VERS-ALL:+VERS-TLS1.3:-CIPHER-ALL:+";
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("AES-128-GCM")]
     [InlineData("AES-256-GCM")]
     [InlineData("CHACHA20-POLY1305")]
@@ -23,7 +23,7 @@ public sealed class QuicHandshakeTests
     }
 
     // The client acts on timers, and fails if its handshake is slower.
-    [SkippableTheory]
+    [Theory]
     [Trait("Tier", "Release")]
     [InlineData("--key-update=1s", "rx .* k=1")]
     [InlineData("--change-local-addr=1s", "rx .* PATH_RESPONSE")]
@@ -35,7 +35,7 @@ public sealed class QuicHandshakeTests
         Assert.Contains(Ok, log);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Client_without_a_usable_key_share_is_asked_for_another()
     {
         using var site = new Http3Site(isLocal: true);
@@ -44,7 +44,7 @@ public sealed class QuicHandshakeTests
         Assert.Contains(Ok, await site.RequestAsync("--groups=-GROUP-ALL:+GROUP-X25519:+GROUP-SECP256R1:+GROUP-SECP384R1"));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Required_client_certificate_is_verified_and_a_ticket_stands_in_for_it()
     {
         using var site = new Http3Site(isLocal: true);
@@ -60,7 +60,7 @@ public sealed class QuicHandshakeTests
         Assert.True(site.Proxy.OutcomeCount(SessionOutcome.HandshakeFailed) >= 2);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("-v v2 --preferred-versions=v2,v1")]
     [InlineData("-v 0x1a2a3a4a --preferred-versions=v1")]
     public async Task Client_of_another_version_is_offered_version_1(string options)

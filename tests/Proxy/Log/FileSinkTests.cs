@@ -118,13 +118,13 @@ public sealed class FileSinkTests : IDisposable
     }
 
     // Uses the real logrotate(8), in both modes.
-    [SkippableTheory]
+    [Theory]
     [InlineData("copytruncate")]
     [InlineData("nocopytruncate")]
     [Trait("Tier", "Full")]
     public void Logrotate_loses_no_line(string way)
     {
-        Skip.IfNot(File.Exists("/usr/sbin/logrotate"), "logrotate is not installed");
+        Assert.SkipUnless(File.Exists("/usr/sbin/logrotate"), "logrotate is not installed");
         var configuration = Path.Combine(_folder, "rotate.conf");
         File.WriteAllText(configuration, $"\"{LogFile}\" {{\n  rotate 9\n  nocreate\n  {way}\n}}\n");
         var sink = new FileSink(LogFile);

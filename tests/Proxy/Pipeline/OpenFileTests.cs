@@ -55,7 +55,7 @@ public sealed class OpenFileTests : IDisposable, IMemoryRoom
         Assert.StartsWith("HTTP/1.1 404 ", Get(proxy, "/c"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Expired_file_is_closed_when_its_last_response_ends()
     {
         var file = Load("a");
@@ -71,7 +71,7 @@ public sealed class OpenFileTests : IDisposable, IMemoryRoom
         ProxyFixture.WaitUntil(() => open.Handle.IsClosed, "the file is closed");
     }
 
-    [SkippableFact]
+    [Fact]
     public void File_beyond_the_limit_stays_open_only_after_others_are_evicted()
     {
         foreach (var name in "abc")
@@ -98,7 +98,7 @@ public sealed class OpenFileTests : IDisposable, IMemoryRoom
     {
         var lookup = new FileLookup(_site, name, IsFolder: false);
         var file = new FileLoader(_cache, broker: null).Load(_cache.GetFolder(_site), Encoding.ASCII.GetBytes(name), lookup);
-        Skip.IfNot(PathCalls.HasStatusInMemory(file.Open!.Handle), "needs a temporary folder on a common local file system");
+        Assert.SkipUnless(PathCalls.HasStatusInMemory(file.Open!.Handle), "needs a temporary folder on a common local file system");
         return file;
     }
 }

@@ -13,7 +13,7 @@ public sealed class ChallengeTests : IDisposable
 
     public void Dispose() => _ca.Dispose();
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("any.test", "known", true)]
     [InlineData("www.test", "unknown", false)]
     [InlineData("Standing.test:80", "unknown", true)]
@@ -28,7 +28,7 @@ public sealed class ChallengeTests : IDisposable
         Assert.Equal(isChallenge, output.Contains($"\r\n\r\n{token}.thumbprint"));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("-servername www.test -alpn acme-tls/1", true)]
     [InlineData("-servername www.test -alpn http/1.1", false)]
     [InlineData("-servername other.test -alpn acme-tls/1", false)]
@@ -38,7 +38,7 @@ public sealed class ChallengeTests : IDisposable
         Assert.Equal(isChallenge, site.Get(options).Contains(Temporary));
     }
 
-    [SkippableFact]
+    [Fact]
     public void ACME_tls_alpn_01_handshake_does_not_bypass_client_certificate_authentication()
     {
         using var site = Start(

@@ -31,7 +31,7 @@ public sealed class ClientAuthTests : IDisposable
 
     public void Dispose() => _authority.Dispose();
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("-tls1_2")]
     [InlineData("-tls1_3")]
     public void Client_certificate_is_required_only_for_the_configured_SNI_names(string version)
@@ -45,7 +45,7 @@ public sealed class ClientAuthTests : IDisposable
         AssertHandshakeFails(site.Get($"{version} -servername a.b.admin.test {With(otherCa.Issue("mallory"))}", "admin.test"));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("-servername www.test", "admin.test", "/")]
     [InlineData("-servername www.test", "ADMIN.test.:443", "/")]
     [InlineData("-servername www.test", "www.test,admin.test", "/")]
@@ -86,7 +86,7 @@ public sealed class ClientAuthTests : IDisposable
         Assert.Equal(HttpStatusCode.MisdirectedRequest, await GetAsync("www.test"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Client_certificate_from_one_CA_gives_no_access_to_hosts_that_require_another_CA()
     {
         using var otherCa = new TestCa();
@@ -97,7 +97,7 @@ public sealed class ClientAuthTests : IDisposable
         Assert.Contains(Misdirected, site.Get($"-servername admin.test {With(_alice)}", "www.test"));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("-tls1_2")]
     [InlineData("-tls1_3")]
     public void Session_of_a_public_host_cannot_be_resumed_for_a_host_that_requires_a_client_certificate(string version)
@@ -110,7 +110,7 @@ public sealed class ClientAuthTests : IDisposable
         Assert.Contains(Misdirected, resumed);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("-tls1_2")]
     [InlineData("-tls1_3")]
     public void Revoked_client_certificate_is_refused_even_with_a_session_ticket(string version)
@@ -128,7 +128,7 @@ public sealed class ClientAuthTests : IDisposable
         Assert.Contains(Ok, site.Get($"{options} {With(_authority.Issue("bob"))}", "admin.test"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Session_ticket_cannot_be_used_after_the_client_certificate_expires()
     {
         using var site = new TlsTestSite(_settings);

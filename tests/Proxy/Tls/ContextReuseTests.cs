@@ -68,7 +68,7 @@ public sealed class ContextReuseTests : IDisposable
         Assert.Same(renewed.FindContext("b.test"u8), renewed.Renew().FindContext("b.test"u8));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Kept_context_negotiates_and_resumes_sessions_after_its_first_terminator_is_collected()
     {
         var settings = Settings("a.test", "b.test");

@@ -31,7 +31,7 @@ public sealed class ServerTlsTests : IDisposable
         _otherCa.Dispose();
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("localhost")]
     [InlineData("127.0.0.1")]
     public void Second_connection_to_a_TLS_server_resumes_the_TLS_session(string host)
@@ -47,7 +47,7 @@ public sealed class ServerTlsTests : IDisposable
         Assert.Equal(2, plane.Server("good").Total);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Connection_is_kept_for_later_requests()
     {
         StartNginx();
@@ -57,7 +57,7 @@ public sealed class ServerTlsTests : IDisposable
         Assert.Single(serials.Distinct());
     }
 
-    [SkippableFact]
+    [Fact]
     public void Large_response_and_connection_close_are_relayed_in_mode_tcp()
     {
         StartNginx();
@@ -71,7 +71,7 @@ public sealed class ServerTlsTests : IDisposable
         WaitUntil(() => plane.OutcomeCount(SessionOutcome.ServerClosed) == 1, "the end");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Client_certificate_is_sent_when_the_server_requests_it()
     {
         StartNginx();
@@ -84,7 +84,7 @@ public sealed class ServerTlsTests : IDisposable
         Assert.EndsWith(" SUCCESS", Get(plane));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Renewed_client_certificate_is_sent_to_the_server_without_a_backend_reload()
     {
         StartNginx();
@@ -97,7 +97,7 @@ public sealed class ServerTlsTests : IDisposable
         WaitUntil(() => Get(plane).EndsWith(" SUCCESS"), "the renewed certificate");
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("expired", "certificate has expired")]
     [InlineData("stranger", "unable to get local issuer certificate")]
     [InlineData("othername", "hostname mismatch")]
@@ -130,7 +130,7 @@ public sealed class ServerTlsTests : IDisposable
         Assert.StartsWith(server == "plain" ? "HTTP/1.1 503 " : "HTTP/1.1 200 ", Get(http));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Request_goes_to_the_next_server_when_the_first_has_an_expired_certificate()
     {
         StartNginx();
@@ -224,7 +224,7 @@ public sealed class ServerTlsTests : IDisposable
 
     private void StartNginx()
     {
-        Skip.IfNot(File.Exists("/usr/sbin/nginx"), "needs nginx: Debian package nginx-light");
+        Assert.SkipUnless(File.Exists("/usr/sbin/nginx"), "needs nginx: Debian package nginx-light");
         var folder = _authority.Folder;
         File.WriteAllBytes(Path.Combine(folder, "large"), new byte[LargeBody]);
         var good = _authority.Issue("localhost");

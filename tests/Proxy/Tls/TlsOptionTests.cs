@@ -14,7 +14,7 @@ public sealed class TlsOptionTests : IDisposable
 
     private string Session => Path.Combine(_authority.Folder, "session");
 
-    [SkippableFact]
+    [Fact]
     public void By_default_legacy_ciphers_are_rejected_and_the_server_cipher_order_is_preferred()
     {
         const string offer = "-tls1_2 -cipher ECDHE-RSA-AES256-GCM-SHA384:ECDHE-RSA-AES128-GCM-SHA256";
@@ -28,7 +28,7 @@ public sealed class TlsOptionTests : IDisposable
         Assert.Contains(Ok, site.Get("-tls1_2 -cipher AES128-SHA"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Configured_ciphers_and_curves_apply_to_every_SNI_name()
     {
         var algorithms = new TlsAlgorithms("ECDHE-RSA-AES256-SHA", "TLS_CHACHA20_POLY1305_SHA256", "P-384");
@@ -41,7 +41,7 @@ public sealed class TlsOptionTests : IDisposable
         Assert.Contains("handshake failure", site.Get("-servername b.test -tls1_3 -groups X25519"));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("-noservername", false)]
     [InlineData("-servername shop.test", true)]
     public void Client_receives_the_rsa_or_ecdsa_certificate_that_it_supports(string name, bool hasOtherDefault)
@@ -66,7 +66,7 @@ public sealed class TlsOptionTests : IDisposable
         Assert.Equal("4", Assert.Single(selection.Unused).ChainFile);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Strict_sni_refuses_unknown_and_missing_names_even_with_a_session_ticket()
     {
         using var site = new TlsTestSite(Settings(_authority.ForBind("a.test", "*.b.test")) with { StrictSni = true });
@@ -76,7 +76,7 @@ public sealed class TlsOptionTests : IDisposable
         Assert.Contains("unrecognized name", site.Get($"-servername c.test -sess_in {Session}"));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("-tls1_2")]
     [InlineData("-tls1_3")]
     public void Session_ticket_is_accepted_only_by_nodes_that_have_its_key(string version)
@@ -96,7 +96,7 @@ public sealed class TlsOptionTests : IDisposable
         Assert.Contains("New, ", one.Get($"{options} -sess_in {Session}"));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("-tls1_2")]
     [InlineData("-tls1_3")]
     public void Session_tickets_are_neither_issued_nor_accepted_when_disabled(string version)

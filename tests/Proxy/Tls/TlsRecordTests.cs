@@ -83,7 +83,7 @@ public sealed class TlsRecordTests : IDisposable
     }
 
     // Small devices ask for small records (RFC 6066 section 4).
-    [SkippableFact]
+    [Fact]
     public void Client_with_a_small_max_fragment_length_gets_all_data()
     {
         using var plane = new ProxyFixture(loops: 1, tls: BindSettings());

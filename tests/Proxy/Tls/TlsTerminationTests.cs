@@ -237,7 +237,7 @@ public sealed class TlsTerminationTests : IDisposable
         Assert.True(client.IsAuthenticated);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("-tls1_2")]
     [InlineData("-tls1_3")]
     public void Ticket_is_rejected_after_client_certificate_settings_change(string version)

@@ -1,5 +1,4 @@
 using HaActors.Tests.Shared;
-using Xunit.Abstractions;
 using static HaActors.Proxy.Tests.Waiting.SimulatedClient;
 
 namespace HaActors.Proxy.Tests.Waiting;

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using HaActors.Actors.Model;
 using HaActors.Actors.Placement.Solver;
 using HaActors.Tests.Shared;
-using Xunit.Abstractions;
 
 namespace HaActors.Actors.Tests.Placement.Solver;
 

@@ -19,9 +19,9 @@ public sealed partial class AlertServicesTests : AlertScenario, IAsyncLifetime
 
     private string PagerKeys => $"pagerduty = {PagerDutyStandIn.Key}, pagerduty-url = \"{_pager.Url}\"";
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _pager.DisposeAsync();
         await _chat.DisposeAsync();
@@ -152,7 +152,7 @@ public sealed partial class AlertServicesTests : AlertScenario, IAsyncLifetime
         Assert.Equal(causes.Length, _pager.Open.Count);
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Full")]
     public async Task Apprise_recipe_of_the_manual_delivers_and_reports_a_failure()
     {

@@ -18,9 +18,9 @@ public sealed class EscalationTests : AlertScenario, IAsyncLifetime
 
     private int CriticalPages => _pager.Pages.Count(severity => severity == "critical");
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => _pager.DisposeAsync().AsTask();
+    public ValueTask DisposeAsync() => _pager.DisposeAsync();
 
     [Fact]
     public void Outage_replaces_the_incident_of_its_warning_once()

@@ -11,9 +11,9 @@ public sealed class RestApiTests : IAsyncLifetime
 
     private readonly AdminNode _node = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _node.DisposeAsync();
+    public ValueTask DisposeAsync() => _node.DisposeAsync();
 
     [Fact]
     public async Task Every_command_requires_a_token_with_a_sufficient_access_level()

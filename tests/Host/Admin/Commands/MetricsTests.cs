@@ -195,11 +195,11 @@ public sealed partial class MetricsTests : IDisposable
         Assert.Equal(names.Length, text.Split("# TYPE").Length - 1);
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Full")]
     public async Task Every_metric_passes_promtool_check()
     {
-        Skip.IfNot(File.Exists("/usr/bin/promtool"), "needs promtool: Debian package prometheus");
+        Assert.SkipUnless(File.Exists("/usr/bin/promtool"), "needs promtool: Debian package prometheus");
         var start =
             new ProcessStartInfo("/usr/bin/promtool", "check metrics") { RedirectStandardInput = true, RedirectStandardError = true };
         using var promtool = Process.Start(start)!;

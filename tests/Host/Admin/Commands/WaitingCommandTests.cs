@@ -11,9 +11,9 @@ public sealed class WaitingCommandTests : IAsyncLifetime
 {
     private readonly ActorSystem _system = ActorSystem.Create("waiting", "akka.loglevel = ERROR");
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => _system.Terminate();
+    public async ValueTask DisposeAsync() => await _system.Terminate();
 
     [Theory]
     [InlineData(FaultKind.RoutePending, "other", false, true)]

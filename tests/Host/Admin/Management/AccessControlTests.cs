@@ -31,7 +31,7 @@ public sealed class AccessControlTests : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Unprivileged_os_account_can_run_only_user_level_commands(bool byFile)
@@ -50,7 +50,7 @@ public sealed class AccessControlTests : IDisposable
         Assert.Equal("no luck\n", (await PbmNode.PbmAtAsync(SocketFile, "test", "fail")).Error);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Member_of_the_configured_group_has_full_access_over_the_unix_socket()
     {
         await using var node = Start(group: "adm");
@@ -59,7 +59,7 @@ public sealed class AccessControlTests : IDisposable
         Assert.Contains($"through {SocketFile}, members of the group adm", RunAsOtherAccount(SocketFile, "fail"));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Upgrade_is_refused_on_the_port_and_to_every_account_but_root_and_that_of_the_node()
     {
         const string Refusal = "an upgrade is restricted to root";
@@ -77,7 +77,7 @@ public sealed class AccessControlTests : IDisposable
     }
 
     // The kernel reports a socket that no process holds any longer as owned by root.
-    [SkippableFact]
+    [Fact]
     public async Task Unprivileged_client_that_disconnects_immediately_is_not_mistaken_for_root()
     {
         var left = new TaskCompletionSource();
@@ -109,7 +109,7 @@ public sealed class AccessControlTests : IDisposable
     /// <summary>Runs the command as an unprivileged account and returns the reply.</summary>
     private static string RunAsOtherAccount(string endpoint, string command, string groups = "--clear-groups", bool waitsForReply = true)
     {
-        Skip.IfNot(Environment.IsPrivilegedProcess, "needs root, to be somebody else");
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, to be somebody else");
         var start = new ProcessStartInfo(
             "setpriv", ["--reuid=64123", "--regid=64123", groups, "perl", "-e", Client, endpoint, command, waitsForReply ? "1" : ""])
         {

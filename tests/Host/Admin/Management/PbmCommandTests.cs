@@ -12,9 +12,9 @@ public sealed class PbmCommandTests : IAsyncLifetime
 {
     private readonly PbmNode _node = PbmNode.Start(TestPalette.Commands());
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _node.DisposeAsync();
+    public ValueTask DisposeAsync() => _node.DisposeAsync();
 
     [Fact]
     public async Task Command_prints_its_output_and_exits_with_0() =>

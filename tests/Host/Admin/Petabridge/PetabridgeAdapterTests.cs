@@ -43,7 +43,7 @@ public sealed class PetabridgeAdapterTests : IDisposable
         Assert.Empty(used.Except(PubliclyKnown));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Adapter_forwards_command_arguments_and_returns_progress_output_and_errors()
     {
         Start(TestPalette.Commands(), PbmLevel.Admin);
@@ -53,7 +53,7 @@ public sealed class PetabridgeAdapterTests : IDisposable
         Assert.Contains("needs -m VALUE", (await PbmAsync("test", "echo")).Error);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Command_above_the_configured_access_level_is_rejected()
     {
         Start(Palettes.All.Concat(TestPalette.Commands()), PbmLevel.User);
@@ -64,7 +64,7 @@ public sealed class PetabridgeAdapterTests : IDisposable
 
     private void Start(IEnumerable<PbmCommand> commands, PbmLevel level)
     {
-        Skip.IfNot(StandIns.IsEmbedded("Petabridge.Cmd.Host"), "the package's protocol needs Petabridge's own client");
+        Assert.SkipUnless(StandIns.IsEmbedded("Petabridge.Cmd.Host"), "the package's protocol needs Petabridge's own client");
         var console = new NodeConsole(_system.DeadLetters, TimeSpan.FromSeconds(1), TestReloader.Create());
         PetabridgeAdapter.Start(new ManagedNode(console, _system), commands, level);
     }

@@ -6,7 +6,7 @@ using HaActors.Host.Revisions;
 namespace HaActors.Host.Tests.Admin.Rollout;
 
 /// <summary>A deleted user stays out. Revision 1 has alice and bob. The nodes share one disk, so h3 is down while bob is deleted.</summary>
-public sealed class SharedPasswordTests : IAsyncLifetime, IDisposable
+public sealed class SharedPasswordTests : IAsyncLifetime
 {
     private const string Hash = "$5$salt$kpa26zwgX83BPSR8d7w93OIXbFt/d3UOTZaAu5vsTM6";
 
@@ -23,15 +23,17 @@ public sealed class SharedPasswordTests : IAsyncLifetime, IDisposable
     private string Users => Assert.Single(
         _cluster.Nodes.SelectMany(node => node.Reloader.Loaded.Overlay!.Files, (_, file) => ReadUsers(file.Copy)).Distinct());
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Write("alice bob");
         Assert.True((await _cluster.ApplyAsync(2, Line)).Ok);
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose() => _cluster.Dispose();
+    public ValueTask DisposeAsync()
+    {
+        _cluster.Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     [Fact]
     public async Task New_password_for_a_deleted_user_is_refused_and_reported_until_the_file_is_fetched()

@@ -7,7 +7,7 @@ using HaActors.Tests.Shared;
 namespace HaActors.Host.Tests.Admin.Rollout;
 
 /// <summary>A cluster that was restarted with a setting which the last release accepted, and which now needs a decision.</summary>
-public sealed class UndecidedRolloutTests : IAsyncLifetime, IDisposable
+public sealed class UndecidedRolloutTests : IAsyncLifetime
 {
     private const string Service = "\nha.services.db { listen = \"127.0.0.1:17000\", to = \"127.0.0.1:7000\" }\n";
     private const string Undecided = Service + "ha.services.db.allow = []\n";
@@ -19,7 +19,7 @@ public sealed class UndecidedRolloutTests : IAsyncLifetime, IDisposable
 
     private IEnumerable<int> Counts => _cluster.Nodes.Select(node => node.Reloader.Loaded.Undecided.Length);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         foreach (var node in _cluster.Nodes)
         {
@@ -28,9 +28,11 @@ public sealed class UndecidedRolloutTests : IAsyncLifetime, IDisposable
         }
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose() => _cluster.Dispose();
+    public ValueTask DisposeAsync()
+    {
+        _cluster.Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     [Fact]
     public async Task Reload_and_apply_are_refused_with_the_line_to_write()

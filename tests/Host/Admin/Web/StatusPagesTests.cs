@@ -29,14 +29,14 @@ public sealed class StatusPagesTests : IAsyncLifetime
     private readonly HttpClient _client = new() { Timeout = TestTimeout };
     private StatusPages _pages = null!;
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         _pages = new StatusPages(AnyPort, "h<1>");
         _client.BaseAddress = _pages.Address;
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _client.Dispose();
         await _pages.DisposeAsync();

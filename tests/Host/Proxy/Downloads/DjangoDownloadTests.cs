@@ -8,10 +8,10 @@ public sealed class DjangoDownloadTests : DownloadTest
 {
     private const string Guide = "docs/web/protected-downloads.md";
 
-    [SkippableFact]
+    [Fact]
     public async Task Only_a_visitor_with_a_session_gets_the_file()
     {
-        Skip.IfNot(Directory.Exists("/usr/lib/python3/dist-packages/django"), "needs the Debian package python3-django");
+        Assert.SkipUnless(Directory.Exists("/usr/lib/python3/dist-packages/django"), "needs the Debian package python3-django");
         Create("50% off.pdf");
         var program = Files.Write("shop.py", $$"""
             from urllib.parse import quote

@@ -7,7 +7,7 @@ namespace HaActors.Host.Tests.Proxy.Downloads;
 [Trait("Tier", "Full")]
 public sealed class HungListingTests : DownloadTest
 {
-    [SkippableFact]
+    [Fact]
     public async Task Hung_folder_delays_only_its_own_listing_and_its_failure_names_it()
     {
         Needs.Fuse();

@@ -190,7 +190,7 @@ public sealed class InternalPathTests : DownloadTest
         Assert.DoesNotMatch("href=\"(data|link|file|a.gz)", (await GetAsync("a.test/")).Summary + (await GetAsync("a.test/open/")).Summary);
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Full")]
     public async Task Php_sends_an_upload_that_it_never_runs()
     {

@@ -9,7 +9,7 @@ namespace HaActors.Host.Tests.Proxy.Downloads;
 [Trait("Tier", "Full")]
 public sealed class ListingClientTests : DownloadTest
 {
-    [SkippableFact]
+    [Fact]
     public async Task Lftp_reads_each_size_and_date_of_a_large_folder()
     {
         Needs.Program("lftp", "lftp");
@@ -25,7 +25,7 @@ public sealed class ListingClientTests : DownloadTest
         Assert.Equal(names.Order(StringComparer.Ordinal), listed);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("wget", "--no-proxy", "-q", "-r", "-np", "-nH", "-R", "index.html*", "-P", "@DIR/copy", "@URL/releases/")]
     [InlineData("lftp", "-c", "set http:proxy ''; open @URL/; mirror releases @DIR/copy/releases")]
     public async Task Client_copies_every_visible_file(string program, params string[] arguments)

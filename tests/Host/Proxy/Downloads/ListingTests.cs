@@ -149,11 +149,11 @@ public sealed partial class ListingTests : DownloadTest
         await ExpectAsync("/docs/private/ = 401", "/docs/unlisted/ = 404", "/unlisted/ = 404", "/unlisted/a = unlisted/a");
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Full")]
     public async Task Account_and_owners_need_the_right_to_read_the_folder()
     {
-        Skip.IfNot(Environment.IsPrivilegedProcess, "needs root, to read as another account");
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, to read as another account");
         Create("closed/a", "theirs/a", "user/a");
         File.SetUnixFileMode($"{Root}/closed", (UnixFileMode)0b111_001_001);
         Link("user/link", "../theirs");
@@ -190,7 +190,7 @@ public sealed partial class ListingTests : DownloadTest
         Assert.Equal([".all/", ".treeinfo", "a.php.jar"], await ListAsync("/"));
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Full")]
     public async Task Unhidden_file_never_runs_and_a_script_is_never_sent()
     {

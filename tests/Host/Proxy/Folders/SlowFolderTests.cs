@@ -21,7 +21,7 @@ public sealed class SlowFolderTests : WorkerTest
 
     public static TheoryData<int> Seeds => [.. TestSeeds.List("HA_DISK_SEEDS", Faults.Length)];
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Seeds))]
     public async Task Clients_that_leave_a_slow_folder_cost_little_and_do_not_delay_its_recovery(int seed)
     {
@@ -56,7 +56,7 @@ public sealed class SlowFolderTests : WorkerTest
         await Poll.UntilAsync(() => mount.Counts.OpenFiles == 0);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Simultaneous_requests_for_one_file_share_a_few_lookups()
     {
         using var mount = await StartAsync(100_000);
@@ -68,7 +68,7 @@ public sealed class SlowFolderTests : WorkerTest
         Assert.InRange(mount.Counts.Opens - before.Opens, 1, 20);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Hung_listings_delay_no_file()
     {
         using var mount = await StartAsync(2_000, "ha.backends.remote.listing = on, ha.frontends.www.path-matching = raw");

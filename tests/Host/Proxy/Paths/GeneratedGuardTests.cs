@@ -60,7 +60,7 @@ public sealed class GeneratedGuardTests : PhpTest
 
     public static TheoryData<int> Seeds => [.. TestSeeds.List("HA_GUARD_SEEDS", 1)];
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Seeds))]
     public async Task Protected_pages_need_the_password_and_public_ones_do_not(int seed)
     {
@@ -104,7 +104,7 @@ public sealed class GeneratedGuardTests : PhpTest
         }
     }
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Seeds))]
     public async Task Guard_for_one_name_of_a_file_covers_the_others(int seed)
     {
@@ -147,7 +147,7 @@ public sealed class GeneratedGuardTests : PhpTest
 
     private async Task StartServersAsync()
     {
-        Skip.IfNot(
+        Assert.SkipUnless(
             Directory.Exists("/usr/share/nodejs/express") && File.Exists("/usr/bin/gunicorn"),
             "needs the Debian packages node-express and gunicorn");
         foreach (var (name, page) in new[] { ("admin/a", "[admin]"), ("shop", "[shop]"), ("public/a", "[public]") })

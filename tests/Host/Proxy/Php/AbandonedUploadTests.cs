@@ -9,7 +9,7 @@ public sealed class AbandonedUploadTests : PhpTest
 {
     private long SlotsInUse => Plane.ReadCounters().Servers.Sum(server => server.Sessions);
 
-    [SkippableFact]
+    [Fact]
     public async Task Script_keeps_its_slot_after_the_rest_of_its_upload_has_been_delivered()
     {
         const int length = 20_000_000;

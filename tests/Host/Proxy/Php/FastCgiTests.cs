@@ -17,7 +17,7 @@ public sealed class FastCgiTests : PhpTest
 
     private string Repositories => $"{Files.Folder}/git";
 
-    [SkippableFact]
+    [Fact]
     public async Task Examples_of_the_guide_show_a_repository_and_accept_pushes_only_with_a_password()
     {
         await StartGuideAsync();
@@ -37,7 +37,7 @@ public sealed class FastCgiTests : PhpTest
         Assert.Equal(401, await StatusAsync("127.0.0.1/x/%2e%2e/git/public/demo.git/HEAD"));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task No_alias_of_a_private_repository_avoids_the_password_of_the_guide()
     {
         await StartGuideAsync();
@@ -63,7 +63,7 @@ public sealed class FastCgiTests : PhpTest
         Assert.DoesNotContain("secret", (await GetAsync("127.0.0.1/")).Body);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("/app/view.cgi?x=1", "/app/view.cgi||x=1")]
     [InlineData("/app/view.cgi/?x=1", "/app/view.cgi|/|x=1")]
     [InlineData("/app/view.cgi/a", "/app/view.cgi|/a|")]
@@ -89,7 +89,7 @@ public sealed class FastCgiTests : PhpTest
         Assert.Equal(expected, (await GetAsync($"a.test{target}", "Accept: text/html")).Summary);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("/a%20b/.x/y.php/z?q=%20", "SCRIPT_NAME=", "PATH_INFO=/a b/.x/y.php/z", "QUERY_STRING=q=%20", "SERVER_NAME=own")]
     [InlineData("/app/x/../%2561/b", "SCRIPT_NAME=/app", "PATH_INFO=/%61/b", "SERVER_NAME=own", "HTTP_X_A=written")]
     [InlineData("/app/%2561%2fb", "SCRIPT_NAME=/app", "PATH_INFO=/%61/b")]
@@ -117,7 +117,7 @@ public sealed class FastCgiTests : PhpTest
         Assert.Equal(expected, names.Select(name => Array.Find(lines, line => line.Split('=')[0] == name) ?? $"{name} missing"));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Url_never_selects_the_program()
     {
         var other = WriteProgram("other", "echo other");
@@ -151,7 +151,7 @@ public sealed class FastCgiTests : PhpTest
 
     private async Task StartGuideAsync()
     {
-        Skip.IfNot(File.Exists("/usr/lib/cgit/cgit.cgi"), "needs the Debian package cgit");
+        Assert.SkipUnless(File.Exists("/usr/lib/cgit/cgit.cgi"), "needs the Debian package cgit");
         Files.Write("work/a b.php", "source");
         File.WriteAllBytes($"{Work}/large", RandomNumberGenerator.GetBytes(2_000_000));
         var cgitrc = Files.Write("cgitrc", ManualPages.Blocks(Guide, "ini").Single().Replace("/srv/git", Repositories));
@@ -178,7 +178,7 @@ public sealed class FastCgiTests : PhpTest
 
     private Task StartFcgiwrapAsync()
     {
-        Skip.IfNot(File.Exists(Fcgiwrap), "needs the Debian package fcgiwrap");
+        Assert.SkipUnless(File.Exists(Fcgiwrap), "needs the Debian package fcgiwrap");
         return LaunchAsync(Fpm, "/usr/bin/env", "-i", "PATH=/usr/bin:/bin", Fcgiwrap, "-s", $"tcp:{Fpm}");
     }
 

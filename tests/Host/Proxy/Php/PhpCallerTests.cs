@@ -8,7 +8,7 @@ namespace HaActors.Host.Tests.Proxy.Php;
 [Trait("Tier", "Full")]
 public sealed class PhpCallerTests : PhpTest
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Only_a_complete_request_runs_after_its_caller_has_reset_the_connection(bool isHttp2)

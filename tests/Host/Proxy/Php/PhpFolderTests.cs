@@ -69,10 +69,10 @@ public sealed class PhpFolderTests : PhpTest
             ReasonOf("link-refused"));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Unreadable_file_is_listed_with_its_remedy()
     {
-        Skip.IfNot(Environment.IsPrivilegedProcess, "needs root");
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
         Write("file", "a.png");
         File.SetUnixFileMode($"{Root}/a.png", UnixFileMode.UserRead);
         Configure(Site());

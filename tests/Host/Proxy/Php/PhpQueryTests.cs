@@ -5,7 +5,7 @@ public sealed class PhpQueryTests : PhpTest
 {
     private const string Print = "<?php echo \"$_SERVER[SCRIPT_NAME] $_SERVER[QUERY_STRING] $_SERVER[REQUEST_URI]\";";
 
-    [SkippableFact]
+    [Fact]
     public async Task Fallback_and_rules_add_parameters_and_keep_the_request_uri_and_the_guards()
     {
         Write(Print, "index.php", "page.php", "fetch.php", "admin.php");

@@ -9,7 +9,7 @@ public sealed class PhpSiteTests : PhpTest
 {
     private const string Chunked = "-HTransfer-Encoding: chunked", Http2 = "--http2-prior-knowledge";
 
-    [SkippableFact]
+    [Fact]
     public async Task Path_selects_a_script_then_a_file_then_an_index_then_the_fallback()
     {
         Write(PrintScript, "index.php", "a.php", "d/index.php", "lib.php/b.php", "İ ü.php");
@@ -24,7 +24,7 @@ public sealed class PhpSiteTests : PhpTest
         Assert.Equal("405", await CurlAsync("/a.css", "-da", "-w%{http_code}"));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Only_an_existing_public_script_runs()
     {
         Write(PrintScript, "a.jpg", "b.PHP", "c.phtml", ".d/a.php", "../outside.php", "uploads/a.php");
@@ -36,7 +36,7 @@ public sealed class PhpSiteTests : PhpTest
             "/.d/a.php/x = 404", "/%2e%2e/outside.php = 404", "/link.php = 403", "/uploads/a.php = 404", "/x/..//uploads/a.php = 400");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Script_gets_the_target_as_it_was_sent_unless_the_site_has_guards()
     {
         Write("<?php echo \"$_SERVER[REQUEST_URI]|$_SERVER[PATH_INFO]\";", "index.php");
@@ -52,7 +52,7 @@ public sealed class PhpSiteTests : PhpTest
         await ExpectAsync("/files/a%2F..%2Fb = 400");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Guards_cover_the_selected_script()
     {
         Write(PrintScript, "index.php", "admin/index.php", "a.php");
@@ -67,7 +67,7 @@ public sealed class PhpSiteTests : PhpTest
         await ExpectAsync("/x.css = 401", "/a.php/x.css = 401", "/hook/x = ran /index.php|", "/hook/../x = 401");
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("buffer-requests = off")]
     [InlineData("backend.request-buffer-size = 1KiB")]
     [InlineData("")]
@@ -87,7 +87,7 @@ public sealed class PhpSiteTests : PhpTest
         Assert.Matches("^HTTP/2 200[^(]*$", await CurlAsync("/dav.php", "-I", Http2));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Last_message_of_php_is_listed_among_the_failures()
     {
         Write("<?php for ($i = 0; $i < 2000; $i++) error_log(str_repeat('x', 500)); missing();", "index.php");
@@ -98,7 +98,7 @@ public sealed class PhpSiteTests : PhpTest
         Assert.Contains("undefined function missing()", ReasonOf("php-error"));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Every_message_of_each_request_is_collected()
     {
         Write("<?php error_log(\"first $_GET[n]\\nline\"); error_log(\"second $_GET[n]\"); echo 'ok';", "index.php");
@@ -110,7 +110,7 @@ public sealed class PhpSiteTests : PhpTest
         Assert.Equal(["first 1 line", "first 2 line", "second 1", "second 2"], messages.Order());
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("")]
     [InlineData("paths.\"/d\".root = \"ROOT/d\"")]
     public async Task Request_sees_the_files_that_php_has_written(string keys)
@@ -125,7 +125,7 @@ public sealed class PhpSiteTests : PhpTest
         await ExpectAsync("/d/b.css = added");
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("")]
     [InlineData("php-root = \"TEMP/mount/current/public\"")]
     public async Task Next_request_runs_the_code_of_a_switched_link(string keys)
@@ -143,7 +143,7 @@ public sealed class PhpSiteTests : PhpTest
         await ExpectAsync("/ = two");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Complete_response_is_cached_and_one_without_an_end_record_is_aborted()
     {
         Write(
@@ -156,7 +156,7 @@ public sealed class PhpSiteTests : PhpTest
         Assert.Contains("curl: (", await CurlAsync("/?crash", Http2));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Request_is_held_while_fpm_restarts()
     {
         Write(PrintScript, "index.php");
@@ -167,7 +167,7 @@ public sealed class PhpSiteTests : PhpTest
         await Task.WhenAll(ExpectAsync("/ = ran /index.php|"), StartFpmAsync());
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("/ping", "pong", ProbeCode.L7OK)]
     [InlineData("/up", "ran /index.php", ProbeCode.L7OK)]
     [InlineData("/up", "other", ProbeCode.L7RSP)]

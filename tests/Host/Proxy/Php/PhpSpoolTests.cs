@@ -16,7 +16,7 @@ public sealed class PhpSpoolTests : PhpTest
         header('Cache-Control: max-age=600'); header('X-Accel-Buffering: no'); readfile('../body');
         """;
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("", "?length")]
     [InlineData("", "")]
     [InlineData("cache { max-object-size = 1MiB }", "")]
@@ -37,7 +37,7 @@ public sealed class PhpSpoolTests : PhpTest
         AssertSpaceIsFreed();
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(0)]
     [InlineData(1_000_000)]
     public async Task Response_streams_when_the_space_runs_out(long space)
@@ -52,7 +52,7 @@ public sealed class PhpSpoolTests : PhpTest
         AssertSpaceIsFreed();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Flushed_output_arrives_while_the_script_runs()
     {
         Write("<?php echo 'first'; flush(); while (!file_exists('../go')) usleep(10000); echo 'second';", "index.php");
@@ -71,7 +71,7 @@ public sealed class PhpSpoolTests : PhpTest
         Assert.Equal("second", await new StreamReader(client.GetStream()).ReadToEndAsync().WaitAsync(Timeout));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Interrupted_upload_runs_no_script()
     {
         Write("<?php touch('../ran');", "store.php");
@@ -89,7 +89,7 @@ public sealed class PhpSpoolTests : PhpTest
         Assert.False(File.Exists($"{Files.Folder}/ran"));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(20_000_000, false)]
     [InlineData(20_000_000, true)]
     [InlineData(1_000_000, false)]
@@ -126,7 +126,7 @@ public sealed class PhpSpoolTests : PhpTest
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Message_after_a_complete_response_is_collected()
     {
         Write(
@@ -140,7 +140,7 @@ public sealed class PhpSpoolTests : PhpTest
         Assert.EndsWith("late", ReasonOf("php-error"));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("-HA: b", "", 200_000, "507")]
     [InlineData(Chunked, "", 0, "507")]
     [InlineData(Chunked, "backend.max-body-size = 500KiB", 1 << 30, "413")]

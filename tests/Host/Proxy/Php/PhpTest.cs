@@ -6,7 +6,7 @@ using HaActors.Tests.Shared;
 namespace HaActors.Host.Tests.Proxy.Php;
 
 /// <summary>Runs the proxy with a site a.test and real PHP-FPM. FPM has one process, which an idle connection would block.</summary>
-public abstract class PhpTest : SiteProxyTest, IDisposable
+public abstract class PhpTest : SiteProxyTest
 {
     private protected const string PrintScript = "<?php echo \"ran $_SERVER[SCRIPT_NAME]|$_SERVER[PATH_INFO]\";";
 
@@ -16,11 +16,7 @@ public abstract class PhpTest : SiteProxyTest, IDisposable
 
     private protected string Root => $"{Files.Folder}/www";
 
-    public void Dispose()
-    {
-        StopPrograms();
-        GC.SuppressFinalize(this);
-    }
+    protected override void CleanUp() => StopPrograms();
 
     private protected void Write(string text, params string[] names) => Array.ForEach(names, name => Files.Write($"www/{name}", text));
 
@@ -35,7 +31,7 @@ public abstract class PhpTest : SiteProxyTest, IDisposable
     private protected Task StartFpmAsync()
     {
         var program = Directory.GetFiles("/usr/sbin", "php-fpm*").FirstOrDefault();
-        Skip.If(program is null, "needs the Debian package php-fpm");
+        Assert.SkipWhen(program is null, "needs the Debian package php-fpm");
         var config = Files.Write("fpm.conf", $"""
             [global]
             error_log = /dev/null

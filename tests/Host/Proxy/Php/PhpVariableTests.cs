@@ -23,7 +23,7 @@ public sealed class PhpVariableTests : PhpTest
 
     private string Body => $"{Files.Folder}/body";
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("--http1.1")]
     [InlineData("--http2")]
     public async Task Variables_and_body_equal_those_behind_nginx(string version)
@@ -44,10 +44,10 @@ public sealed class PhpVariableTests : PhpTest
     }
 
     // Debian's nginx has no HTTP/3, so it gets the same request over HTTP/2.
-    [SkippableFact]
+    [Fact]
     public async Task Http3_changes_only_the_protocol()
     {
-        Skip.IfNot(File.Exists("/usr/bin/gtlsclient"), "needs the Debian package ngtcp2-client");
+        Assert.SkipUnless(File.Exists("/usr/bin/gtlsclient"), "needs the Debian package ngtcp2-client");
         await StartBothAsync(http3: "on");
 
         foreach (var target in Targets)
@@ -64,7 +64,7 @@ public sealed class PhpVariableTests : PhpTest
         }
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("", "HTTP_COOKIE=a=1; b=2", "HTTP_X_A=1, 2", "HTTP_PROXY=", "HTTPS=", "REMOTE_ADDR=127.0.0.1", "REQUEST_URI=/x/../old?q")]
     [InlineData("ha.clients.trusted-proxies = [127.0.0.1]", "HTTPS=on", "REMOTE_ADDR=192.0.2.1", "SERVER_PORT=443")]
     [InlineData("SITE.rules = [\"set-path /index.php/new\"]", "REQUEST_URI=/old?q", "PATH_INFO=/new", "QUERY_STRING=q")]
@@ -101,7 +101,7 @@ public sealed class PhpVariableTests : PhpTest
 
     private async Task StartBothAsync(string http3)
     {
-        Skip.IfNot(File.Exists("/usr/sbin/nginx") && Environment.IsPrivilegedProcess, "needs root and the Debian package nginx-light");
+        Assert.SkipUnless(File.Exists("/usr/sbin/nginx") && Environment.IsPrivilegedProcess, "needs root and the Debian package nginx-light");
         Write(Dump, "index.php", "a.php", "d/index.php");
         Files.Write("body", RandomNumberGenerator.GetHexString(200_000));
         using var ca = new TestCa();

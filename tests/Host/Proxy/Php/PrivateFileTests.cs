@@ -7,7 +7,7 @@ public sealed class PrivateFileTests : PhpTest
 
     public PrivateFileTests() => Write(PrintScript, "index.php", "remote.php", "data/run.php");
 
-    [SkippableFact]
+    [Fact]
     public async Task Backups_dumps_databases_logs_and_keys_are_hidden_until_unhide_names_them()
     {
         string[] hidden = ["a.bak", "a.txt~", "a.SQL", "a.sql.gz", "db.sqlite3-wal", "a.log.1", "error_log", "a.key", "uploads/a.sql"];
@@ -22,7 +22,7 @@ public sealed class PrivateFileTests : PhpTest
         Assert.DoesNotContain("a.sql", (await GetAsync("a.test/uploads/")).Body);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(Denied, "", "403", "403")]
     [InlineData("<IfModule !mod_authz_core.c>\r\nOrder allow,deny\r\nDeny from all\r\n</IfModule>", "", "403", "403")]
     [InlineData("AuthType Basic\nRequire valid-user", "", "403", "403")]
@@ -50,7 +50,7 @@ public sealed class PrivateFileTests : PhpTest
         await ExpectAsync("/a.ini = file", "/remote.php/data/sub/a.ini = ran /remote.php|/data/sub/a.ini");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Closed_folder_runs_no_script_until_a_reload_finds_it_open()
     {
         Write(Denied, "data/.htaccess");
@@ -65,7 +65,7 @@ public sealed class PrivateFileTests : PhpTest
         await ExpectAsync("/data/run.php = ran /data/run.php|");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Response_that_closes_a_folder_leaves_the_route_of_that_name_open()
     {
         Write("file", "languages/a.txt", "includes/a.txt");
@@ -77,7 +77,7 @@ public sealed class PrivateFileTests : PhpTest
             "/index.php/includes/a = ran /index.php|/includes/a", "/index.php/admin = 403", "/index.phpadmin = 403");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Route_after_another_fallback_script_is_guarded_too()
     {
         await StartAsync("fallback = remote.php, paths.\"/admin\".respond = 403, rules = [\"deny if { path /staff }\"]");

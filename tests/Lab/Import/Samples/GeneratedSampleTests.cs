@@ -35,10 +35,10 @@ public sealed partial class GeneratedSampleTests
         "http-request return status 200 content-type text/plain lf-string \"%[dst_port] %[req.fhdr(X-Value)]\"",
     ];
 
-    [SkippableFact]
+    [Fact]
     public void Section_without_a_warning_responds_as_in_HAProxy() => Run(SampleSetup.Draw, Compare);
 
-    [SkippableFact]
+    [Fact]
     public void Guard_without_a_warning_admits_the_same_clients_as_in_HAProxy() => Run(AccessSetup.Draw, (setup, _) =>
         from request in setup.ListRequests()
         let theirs = request.Send(HaproxyAddress, setup.Port)

@@ -25,7 +25,7 @@ internal sealed class Frr : IDisposable
     /// <summary>The log of vrrpd so far.</summary>
     public string Log => Path.Combine(_state, "vrrpd.log") is var file && File.Exists(file) ? File.ReadAllText(file) : "";
 
-    public static void Require() => Skip.IfNot(File.Exists($"{Folder}/vrrpd"), "needs vrrpd: Debian package frr");
+    public static void Require() => Assert.SkipUnless(File.Exists($"{Folder}/vrrpd"), "needs vrrpd: Debian package frr");
 
     public static Frr On(string host, int priority, VrrpVariant dialect)
     {

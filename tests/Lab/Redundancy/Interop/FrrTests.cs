@@ -9,7 +9,7 @@ public sealed class FrrTests
 {
     public static TheoryData<VrrpVariant> Variants => [VrrpVariant.Vrrp3, VrrpVariant.Vrrp3V6];
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Variants))]
     public void Frr_with_lower_priority_yields_the_vip_and_takes_over_when_the_engine_releases_it(VrrpVariant variant)
     {
@@ -29,7 +29,7 @@ public sealed class FrrTests
         Await(() => frr.IsMaster && variant.Holders("a") == "", () => "FRR holds the address alone");
     }
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Variants))]
     public void Engine_yields_to_frr_with_higher_priority_and_takes_over_when_frr_is_killed(VrrpVariant variant)
     {
@@ -46,7 +46,7 @@ public sealed class FrrTests
         Assert.Empty(a.DropReasons);
     }
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Variants))]
     public void Engine_takes_over_immediately_when_frr_stops(VrrpVariant variant)
     {
@@ -60,7 +60,7 @@ public sealed class FrrTests
         Assert.Equal("priority", a.Transitions.Last().Cause);
     }
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Variants))]
     public void Captured_adverts_of_frr_equal_ours_field_by_field(VrrpVariant variant)
     {

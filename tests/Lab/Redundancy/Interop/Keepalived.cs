@@ -5,7 +5,7 @@ namespace HaActors.Lab.Tests.Redundancy.Interop;
 /// <summary>A real keepalived for the VIP of <see cref="EngineUnderTest"/>.</summary>
 internal static class Keepalived
 {
-    public static void Require() => Skip.IfNot(LabKeepalived.IsInstalled, "needs keepalived: Debian package keepalived");
+    public static void Require() => Assert.SkipUnless(LabKeepalived.IsInstalled, "needs keepalived: Debian package keepalived");
 
     /// <param name="password">Used only with version 2.</param>
     public static LabRouter On(string host, int priority, VrrpVariant variant, string password = VrrpVariant.PasswordText)

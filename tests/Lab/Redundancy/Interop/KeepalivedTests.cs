@@ -10,7 +10,7 @@ namespace HaActors.Lab.Tests.Redundancy.Interop;
 /// </summary>
 public abstract class KeepalivedTests(VrrpVariant variant)
 {
-    [SkippableFact]
+    [Fact]
     public void Keepalived_with_lower_priority_yields_the_vip_and_takes_over_when_the_engine_releases_it()
     {
         using var hosts = Hosts();
@@ -25,7 +25,7 @@ public abstract class KeepalivedTests(VrrpVariant variant)
         Await(() => variant.Holders("a", "b") == "b", () => "keepalived holds the address alone");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Engine_yields_to_keepalived_with_higher_priority_and_takes_over_when_keepalived_stops()
     {
         using var hosts = Hosts();
@@ -46,7 +46,7 @@ public abstract class KeepalivedTests(VrrpVariant variant)
         Assert.Empty(a.DropReasons);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Engine_takes_over_when_keepalived_is_killed()
     {
         using var hosts = Hosts();
@@ -59,7 +59,7 @@ public abstract class KeepalivedTests(VrrpVariant variant)
         Assert.Equal("masterNoResponse", a.Transitions.Last().Cause);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Keepalived_takes_over_while_our_link_is_down_and_yields_afterwards()
     {
         using var hosts = Hosts();
@@ -73,7 +73,7 @@ public abstract class KeepalivedTests(VrrpVariant variant)
         Await(() => variant.Holders("a", "b") == "a", () => "we hold the address alone");
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Gate")]
     public void Changed_priority_moves_the_address_to_keepalived_and_back()
     {
@@ -88,7 +88,7 @@ public abstract class KeepalivedTests(VrrpVariant variant)
         Assert.Empty(a.DropReasons);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Captured_adverts_of_keepalived_equal_ours_field_by_field()
     {
         using var hosts = Hosts();
@@ -115,7 +115,7 @@ public sealed class KeepalivedVrrp2UnicastTests() : KeepalivedTests(VrrpVariant.
 
 public sealed class KeepalivedVrrp2Tests() : KeepalivedTests(VrrpVariant.Vrrp2)
 {
-    [SkippableFact]
+    [Fact]
     public void Adverts_from_keepalived_with_another_password_are_counted_and_ignored()
     {
         using var hosts = Hosts();

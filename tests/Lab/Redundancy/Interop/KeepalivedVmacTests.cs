@@ -9,7 +9,7 @@ namespace HaActors.Lab.Tests.Redundancy.Interop;
 /// <summary>keepalived with use_vmac as the other router (b).</summary>
 public sealed class KeepalivedVmacTests
 {
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(VrrpVariant.VirtualMacVariants), MemberType = typeof(VrrpVariant))]
     public void Engine_and_keepalived_fail_over_to_each_other_and_send_identical_frames_from_the_virtual_mac(VrrpVariant variant)
     {

@@ -6,7 +6,7 @@ namespace HaActors.Lab.Tests.Redundancy.Interop;
 /// <summary>Runs keepalived with VRRP version 2 and our engine with version 3, with the same ID and address.</summary>
 public sealed class OtherVersionTests
 {
-    [SkippableFact]
+    [Fact]
     public void Keepalived_with_another_vrrp_version_stays_the_only_owner_while_it_runs()
     {
         LabFixture.Require();

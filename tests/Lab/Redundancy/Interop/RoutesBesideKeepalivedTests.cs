@@ -18,7 +18,7 @@ public sealed partial class RoutesBesideKeepalivedTests
     private static readonly string[] Rules =
         [$"from {Vip}/32 table 700", "to 192.0.2.0/24 fwmark 0x10/0xff iif eth0 priority 900 prohibit", "from 2001:db8:9::/64 table 8"];
 
-    [SkippableFact]
+    [Fact]
     public void Routes_and_rules_match_through_a_failover_a_deletion_and_a_reload()
     {
         Keepalived.Require();
@@ -64,7 +64,7 @@ public sealed partial class RoutesBesideKeepalivedTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public void Ipv6_route_regains_its_source_with_the_address()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));

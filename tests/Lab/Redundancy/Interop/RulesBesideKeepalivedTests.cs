@@ -14,7 +14,7 @@ public sealed partial class RulesBesideKeepalivedTests
     private static readonly string[] Families = ["-4", "-6"];
 
     /// <summary>keepalived on host a and the imported file on host b each get the VIPs in every order, and lose them again.</summary>
-    [SkippableTheory]
+    [Theory]
     [InlineData(1, 1)]
     [InlineData(2, 2)]
     [InlineData(3, 2)]
@@ -60,7 +60,7 @@ public sealed partial class RulesBesideKeepalivedTests
     }
 
     /// <summary>keepalived loses such rules, so a list is the control.</summary>
-    [SkippableFact]
+    [Fact]
     public void Rules_of_one_priority_are_added_and_removed_one_by_one_and_keep_their_order()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));

@@ -9,7 +9,7 @@ namespace HaActors.Lab.Tests.Redundancy.Interop;
 /// </summary>
 public sealed class UcarpTests
 {
-    [SkippableFact]
+    [Fact]
     public void Ucarp_with_higher_advskew_yields_the_vip_and_takes_over_when_the_engine_releases_it()
     {
         using var hosts = Hosts();
@@ -24,7 +24,7 @@ public sealed class UcarpTests
         Await(() => Holders("a", "b") == "b", () => "ucarp holds the address alone");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Engine_yields_to_ucarp_with_lower_advskew_and_takes_over_when_ucarp_is_killed()
     {
         using var hosts = Hosts();
@@ -39,7 +39,7 @@ public sealed class UcarpTests
         Assert.Equal("masterNoResponse", a.Transitions.Last().Cause);
     }
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Gate")]
     public void Changed_priority_moves_the_address_to_ucarp_and_back()
     {
@@ -54,7 +54,7 @@ public sealed class UcarpTests
         Assert.Empty(a.DropReasons);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Ucarp_stays_backup_when_another_backup_probes_whether_the_master_is_alive()
     {
         Require();
@@ -71,7 +71,7 @@ public sealed class UcarpTests
         Assert.Equal(VipState.Master, a.State);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Adverts_from_ucarp_with_another_password_are_counted_and_ignored()
     {
         using var hosts = Hosts();
@@ -82,7 +82,7 @@ public sealed class UcarpTests
         Assert.Equal((VipState.Master, 0L), (a.State, a.Engine.Counters.AdvertsReceived));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Captured_frame_of_ucarp_equals_ours_field_by_field()
     {
         using var hosts = Hosts();

@@ -9,13 +9,13 @@ namespace HaActors.Lab.Tests.Redundancy.Interop;
 [Collection(LabCollection.Name)]
 public sealed class VerifyTests
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData(Vip, "10.77.0.1", "arp")]
     [InlineData(VipV6, "2001:db8:77::1", "ip6")]
     public void Neighbour_that_misses_broadcasts_learns_the_new_owner_from_the_unicast_probe(string vip, string client, string kind)
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("client", "10.77.0.1/24"));
-        Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
+        Assert.SkipUnless(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
         VrrpVariant.EnableV6("client", "2001:db8:77::1");
         VrrpVariant.EnableV6("b", "2001:db8:77::12");
         using var a = On("a").Open(200, WithVerify(DualStackSettings()));
@@ -42,7 +42,7 @@ public sealed class VerifyTests
             () => $"the client knows b: {NeighbourEntry("client", vip)}");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Unresponsive_gateway_is_reported()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));

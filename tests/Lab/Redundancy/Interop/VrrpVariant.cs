@@ -4,7 +4,7 @@ using HaActors.Lab.Network;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Wire;
-using Xunit.Abstractions;
+using Xunit.Sdk;
 
 namespace HaActors.Lab.Tests.Redundancy.Interop;
 
@@ -25,7 +25,11 @@ public sealed class VrrpVariant : IXunitSerializable
 
     /// <summary>The variants that use a virtual MAC.</summary>
     public static TheoryData<VrrpVariant> VirtualMacVariants =>
-        [new() { VirtualMac = true }, new() { V6 = true, VirtualMac = true }, new() { Version = 2, VirtualMac = true }];
+    [
+        new VrrpVariant { VirtualMac = true },
+        new VrrpVariant { V6 = true, VirtualMac = true },
+        new VrrpVariant { Version = 2, VirtualMac = true },
+    ];
 
     public int Version { get; private set; } = 3;
 

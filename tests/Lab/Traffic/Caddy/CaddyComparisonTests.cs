@@ -13,10 +13,10 @@ public sealed class CaddyComparisonTests
 
     private static readonly string Folder = Path.Combine(HowToPage.Repository, "tests/Lab/Traffic/Caddy");
 
-    [SkippableFact]
+    [Fact]
     public void Server_and_client_receive_the_same_except_for_the_listed_differences()
     {
-        Skip.IfNot(File.Exists(Program), "needs Caddy: Debian package caddy");
+        Assert.SkipUnless(File.Exists(Program), "needs Caddy: Debian package caddy");
         using var site = new CounterpartSite();
         using var ca = new TestCa();
         var issued = ca.Issue("a.test");

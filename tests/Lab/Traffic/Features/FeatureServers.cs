@@ -48,9 +48,9 @@ public sealed class FeatureServers : IAsyncLifetime
     /// <summary>The lines that the response to /feed/ID sends. Completing the channel ends the response.</summary>
     public Channel<string> Feed(string id) => _feeds.GetOrAdd(id, _ => Channel.CreateUnbounded<string>());
 
-    public Task InitializeAsync() => _application.StartAsync();
+    public async ValueTask InitializeAsync() => await _application.StartAsync();
 
-    public async Task DisposeAsync() => await _application.DisposeAsync();
+    public ValueTask DisposeAsync() => _application.DisposeAsync();
 
     private static async Task EchoAsync(HttpContext context)
     {

@@ -17,7 +17,7 @@ public sealed class HaproxyLogTests : IClassFixture<HaproxyComparisonFixture>
 
     // Compares everything except addresses, dates, durations other than -1, and message sizes, which HAProxy counts in its own
     // representation.
-    [SkippableTheory]
+    [Theory]
     [InlineData("GET /?a=b HTTP/1.1\r\nHost: a.test\r\nUser-Agent: long|name\r\n\r\n", "www", "www app/s1")]
     [InlineData("GET /%7b{} HTTP/1.1\r\nHost: a.test\r\nUser-Agent: \"#|\u00e4\r\n\r\n", "www", "{a.test|#22#23#7C#E4}")]
     [InlineData("HEAD / HTTP/1.1\r\nHost: a.test\r\n\r\n", "www", " 200 ")]
@@ -38,7 +38,7 @@ public sealed class HaproxyLogTests : IClassFixture<HaproxyComparisonFixture>
         Assert.Contains(part, ours);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("GET /a/b?c=d&e HTTP/1.1\r\nHost: a.test\r\n\r\n", "|/a/b|?c=d&e|")]
     [InlineData("GET /404 HTTP/1.1\r\nHost: a.test\r\n\r\n", "GET|/404|/404||HTTP/1.1|404|own|own|plain|s1|127.0.0.1:")]
     public void Custom_format_log_line_matches_haproxy(string request, string part)
@@ -50,7 +50,7 @@ public sealed class HaproxyLogTests : IClassFixture<HaproxyComparisonFixture>
         Assert.Contains(part, ours);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Counter_columns_and_values_match_haproxy()
     {
         // Use a separate fixture, because the shared one has counted other tests.

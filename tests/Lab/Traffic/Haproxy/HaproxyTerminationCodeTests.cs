@@ -107,7 +107,7 @@ public sealed class HaproxyTerminationCodeTests : IClassFixture<HaproxyCompariso
         }
     }
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Rows))]
     public void Termination_code_matches_haproxy_except_for_known_differences(int number, string name)
     {

@@ -12,7 +12,7 @@ public sealed class DirectRoutingClusterTests
 {
     private const int CheckPort = 81;
 
-    [SkippableFact]
+    [Fact]
     public void Connections_survive_a_reload_a_vip_move_a_node_stop_and_a_node_crash()
     {
         using var site = new DirectRoutingSite();

@@ -22,7 +22,7 @@ internal sealed class DirectRoutingSite : IDisposable
 
     public DirectRoutingSite(bool isV6 = false)
     {
-        Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
+        Assert.SkipUnless(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
         _isV6 = isV6;
         (string Name, int Number)[] hosts = [("r", 1), ("a", 11), ("b", 12), ("s1", 21), ("s2", 22)];
         _lab = LabFixture.Hosts([("c", "10.79.0.3/24"), .. hosts.Select(host => (host.Name, $"10.77.0.{host.Number}/24"))]);

@@ -18,7 +18,7 @@ namespace HaActors.Lab.Tests.Traffic.Kernel;
 [Collection(LabCollection.Name)]
 public sealed class DirectRoutingTests
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     [Trait("Tier", "Gate")]
@@ -52,7 +52,7 @@ public sealed class DirectRoutingTests
         Assert.Equal(SocketError.ConnectionReset, CatchError(() => SendAndWait(held[1])));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void Fragments_and_packet_too_big_errors_reach_the_server(bool isV6)
@@ -67,7 +67,7 @@ public sealed class DirectRoutingTests
         site.Send(site.Open("c", SocketType.Dgram), 4_000);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void Closed_frontend_keeps_existing_connections_and_its_nftables_tables_are_removed_once_they_close(bool ownsTables)
@@ -90,7 +90,7 @@ public sealed class DirectRoutingTests
         Poll.Until(() => Run("a", "nft list tables").Trim().Length == 0, "the tables are removed");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Sticky_client_stays_with_a_drained_server()
     {
         using var site = new DirectRoutingSite();
@@ -105,7 +105,7 @@ public sealed class DirectRoutingTests
         Assert.Equal("s2", site.Connect().Server);
     }
 
-    [SkippableFact]
+    [Fact]
     public void Renamed_server_has_the_connections_of_its_address_and_its_udp_flows_can_be_moved()
     {
         using var site = new DirectRoutingSite();
@@ -128,7 +128,7 @@ public sealed class DirectRoutingTests
         Assert.Equal(1, node.Kernel.KillConnections(new(Server: "new1")));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Server_behind_a_gateway_is_reported_and_gets_traffic_once_it_is_on_the_local_network()
     {
         using var site = new DirectRoutingSite();
@@ -143,7 +143,7 @@ public sealed class DirectRoutingTests
         Poll.Until(() => CatchError(() => site.Connect()) is null, "the server is used");
     }
 
-    [SkippableFact]
+    [Fact]
     public void Connections_survive_switching_between_a_local_listener_and_NAT_and_direct_routing()
     {
         using var site = new DirectRoutingSite();

@@ -4,7 +4,7 @@ namespace HaActors.Lab.Tests.Traffic.Kernel;
 
 public sealed class KeptUdpPortTests
 {
-    [SkippableFact]
+    [Fact]
     public void Flow_to_the_second_port_keeps_that_port_and_follows_a_waiting_drain()
     {
         using var cluster = LabCluster.Numbered(Programs.Folder, 1);

@@ -10,7 +10,7 @@ public sealed class KernelBanTests
 {
     private const int Port = 5000;
 
-    [SkippableFact]
+    [Fact]
     public void Ban_of_a_network_resets_its_open_connections_except_those_of_an_allowed_client()
     {
         using var cluster = LabCluster.Numbered(Programs.Folder, 1);

@@ -17,11 +17,11 @@ public sealed class KernelModeBenchTests
     private const int Port = 80;
     private const int ServerPort = 8080;
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Gate")]
     public void Clients_reach_only_healthy_servers_and_shutdown_leaves_no_kernel_state()
     {
-        Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
+        Assert.SkipUnless(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
         using var hosts =
             LabFixture.Hosts((Node, $"{Address}/24"), (Client, $"{ClientAddress}/24"), ("s1", "10.77.0.21/24"), ("s2", "10.77.0.22/24"));
         Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(Node), "sysctl", "-qw", "net.ipv4.ip_forward=0");
@@ -92,12 +92,12 @@ public sealed class KernelModeBenchTests
         }
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("roundrobin")]
     [InlineData("source, source-client = true")]
     public void Reload_that_switches_between_proxy_mode_and_kernel_mode_breaks_no_connection(string balance)
     {
-        Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
+        Assert.SkipUnless(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
         using var hosts = LabFixture.Hosts((Node, $"{Address}/24"), (Client, $"{ClientAddress}/24"), ("s1", "10.78.0.21/24"));
         Shell.Run("ip", "-n", LabNetwork.NamespaceOf(Node), "addr", "add", "10.78.0.1/24", "dev", "eth0");
         Shell.Run("ip", "-n", LabNetwork.NamespaceOf("s1"), "route", "add", "default", "via", "10.78.0.1");
@@ -140,10 +140,10 @@ public sealed class KernelModeBenchTests
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public void Sticky_client_keeps_its_server_after_a_reload()
     {
-        Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
+        Assert.SkipUnless(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
         using var hosts =
             LabFixture.Hosts((Node, $"{Address}/24"), (Client, $"{ClientAddress}/24"), ("s1", "10.77.0.21/24"), ("s2", "10.77.0.22/24"));
         Programs.Serve("s1", "s1", $"10.77.0.21:{ServerPort}");

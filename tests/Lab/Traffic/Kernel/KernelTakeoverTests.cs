@@ -16,7 +16,7 @@ public sealed class KernelTakeoverTests
     private const string Gateway = "10.78.0.1";
     private const string Client = "c";
 
-    [SkippableFact]
+    [Fact]
     [Trait("Tier", "Gate")]
     public void Connections_survive_the_failure_of_their_node() => AssertConnectionsSurvive((owner, other, _) =>
     {
@@ -25,7 +25,7 @@ public sealed class KernelTakeoverTests
     });
 
     /// <summary>This happens briefly in every takeover, because one of the two addresses moves first.</summary>
-    [SkippableFact]
+    [Fact]
     public void Connections_survive_asymmetric_routing_through_two_nodes() => AssertConnectionsSurvive((owner, other, awaitTraffic) =>
     {
         foreach (var node in new[] { other, owner })
@@ -35,7 +35,7 @@ public sealed class KernelTakeoverTests
         }
     });
 
-    [SkippableFact]
+    [Fact]
     public void Connections_survive_a_vip_move_and_the_move_back() => AssertConnectionsSurvive((owner, other, awaitTraffic) =>
     {
         foreach (var (from, to) in new[] { (owner, other), (other, owner) })
@@ -51,7 +51,7 @@ public sealed class KernelTakeoverTests
     /// </param>
     private static void AssertConnectionsSurvive(Action<LabNode, LabNode, Action> scenario)
     {
-        Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
+        Assert.SkipUnless(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
         using var cluster = LabCluster.Named(Programs.Folder, "a", "b");
         using var hosts = LabFixture.Hosts(cluster, (Client, "10.77.0.3/24"), ("s1", "10.79.0.1/24"), ("s2", "10.79.0.2/24"));
         LabNetwork.AddSecondNetwork(

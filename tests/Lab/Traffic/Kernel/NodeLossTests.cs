@@ -9,10 +9,10 @@ public sealed class NodeLossTests
 {
     private static readonly string[] Vips = ["10.77.0.101", "fd77::101"];
 
-    [SkippableFact]
+    [Fact]
     public void Replicated_connections_continue_and_proxied_ones_are_reset()
     {
-        Skip.IfNot(File.Exists("/usr/sbin/conntrack"), "needs conntrack: Debian package conntrack");
+        Assert.SkipUnless(File.Exists("/usr/sbin/conntrack"), "needs conntrack: Debian package conntrack");
         using var cluster = LabCluster.Named(Programs.Folder, "a", "b");
         using var hosts = LabFixture.Hosts(cluster, ("c", "10.77.0.3/24"), ("s", "10.77.0.21/24"));
         foreach (var (host, number) in new[] { ("a", 11), ("b", 12), ("c", 3), ("s", 21) })

@@ -10,7 +10,7 @@ public sealed class RejectedReloadTests
 {
     private const int OldPort = 7001, NewPort = 7002;
 
-    [SkippableFact]
+    [Fact]
     public void Frontend_that_cannot_open_restores_the_forwarded_ports_of_the_others()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 1);

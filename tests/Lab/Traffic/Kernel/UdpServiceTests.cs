@@ -10,7 +10,7 @@ public sealed class UdpServiceTests
 {
     private const int Port = 514;
 
-    [SkippableFact]
+    [Fact]
     public void Sender_leaves_its_server_after_a_waiting_drain_on_the_other_node_and_when_the_port_closes()
     {
         using var cluster = LabCluster.Numbered(Programs.Folder, 2);

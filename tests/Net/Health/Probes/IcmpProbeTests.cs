@@ -8,7 +8,7 @@ namespace HaActors.Net.Tests.Health.Probes;
 
 public sealed class IcmpProbeTests
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData("127.0.0.1")]
     [InlineData("::1")]
     [InlineData("localhost")]
@@ -16,8 +16,8 @@ public sealed class IcmpProbeTests
     {
         var result = await RunAsync(host, 10_000);
 
-        Skip.If(result.Detail.StartsWith("no permission", StringComparison.Ordinal), result.Detail);
-        Skip.If(host == "::1" && result.Code == ProbeCode.L4CON, "no IPv6 here");
+        Assert.SkipWhen(result.Detail.StartsWith("no permission", StringComparison.Ordinal), result.Detail);
+        Assert.SkipWhen(host == "::1" && result.Code == ProbeCode.L4CON, "no IPv6 here");
         Assert.Equal((ProbeCode.L4OK, ""), (result.Code, result.Detail));
     }
 

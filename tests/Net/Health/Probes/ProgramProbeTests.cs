@@ -64,13 +64,13 @@ public sealed class ProgramProbeTests : IDisposable
         }
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("nobody", "nobody nogroup")]
     [InlineData("nobody:games", "nobody games")]
     [InlineData("root", "root root")]
     public async Task Program_runs_as_the_configured_user(string user, string expected)
     {
-        Skip.IfNot(Environment.IsPrivilegedProcess, "needs root, to be somebody else");
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, to be somebody else");
         var result = await RunAsync(new ProgramProbeSettings("/bin/sh", ["-c", "echo $(id -un) $(id -gn)"], TestTimeout) { User = user });
         Assert.Equal((ProbeCode.PROCOK, expected), (result.Code, result.Detail));
     }

@@ -9,7 +9,7 @@ namespace HaActors.Net.Tests.Health.Probes;
 
 public sealed class UdpProbeTests
 {
-    [SkippableFact]
+    [Fact]
     public async Task Silent_port_passes_and_a_closed_one_fails()
     {
         using var server = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
@@ -18,7 +18,7 @@ public sealed class UdpProbeTests
         var check = new CheckSettings(new UdpProbeSettings(), timeout, timeout, timeout, timeout, 2, 3);
 
         var open = await RunAsync("127.0.0.1");
-        Skip.If(open.Detail.StartsWith("no permission", StringComparison.Ordinal), open.Detail);
+        Assert.SkipWhen(open.Detail.StartsWith("no permission", StringComparison.Ordinal), open.Detail);
         var closed = await RunAsync("127.0.0.2");
 
         Assert.Equal((ProbeCode.L4OK, ProbeCode.L4CON, $"UDP port {port} unreachable"), (open.Code, closed.Code, closed.Detail));

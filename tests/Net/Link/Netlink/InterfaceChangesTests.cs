@@ -8,7 +8,7 @@ namespace HaActors.Net.Tests.Link.Netlink;
 
 public sealed class InterfaceChangesTests
 {
-    [SkippableFact]
+    [Fact]
     public Task Own_addresses_and_rp_filter_are_changes_but_a_renewed_vip_is_not() => Run(() =>
     {
         using var table = new NetlinkAddressTable { FixedLifetime = 600 };

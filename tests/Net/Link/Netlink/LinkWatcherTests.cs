@@ -8,7 +8,7 @@ namespace HaActors.Net.Tests.Link.Netlink;
 /// <summary>Tests link notifications from the real kernel.</summary>
 public sealed class LinkWatcherTests
 {
-    [SkippableFact]
+    [Fact]
     public Task Mac_address_change_of_an_interface_is_detected() => Run(() =>
     {
         using var watcher = new LinkWatcher();

@@ -11,7 +11,7 @@ public sealed class NeighbourTableTests
     private static readonly string[] Silent = ["10.78.0.2", "fd78::2"];
 
     /// <summary>No host replies on the other end, as when a cable is unplugged.</summary>
-    [SkippableFact]
+    [Fact]
     public Task Unresolved_neighbours_are_removed_and_others_are_kept() => TestNetworkNamespace.Run(() =>
     {
         TestNetworkNamespace.Ip("addr add 10.78.0.1/24 dev eth0");

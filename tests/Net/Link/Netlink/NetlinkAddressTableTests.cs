@@ -9,7 +9,7 @@ namespace HaActors.Net.Tests.Link.Netlink;
 /// <summary>Tests against the real kernel's address table.</summary>
 public sealed class NetlinkAddressTableTests
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData("10.77.0.101", 24, "10.77.0.11/24", new[] { 32, 24, 16 })]
     [InlineData("2001:db8:77::101", 64, "2001:db8:77::11/64", new[] { 128 })]
     public Task Leftover_address_is_removed_whatever_its_prefix_length(string address, byte length, string own, int[] left) => Run(() =>
@@ -26,7 +26,7 @@ public sealed class NetlinkAddressTableTests
         Assert.Equal(0, table.Remove(vip));
     });
 
-    [SkippableFact]
+    [Fact]
     public Task Labelled_address_is_added_and_removed() => Run(() =>
     {
         using var table = new NetlinkAddressTable();
@@ -39,7 +39,7 @@ public sealed class NetlinkAddressTableTests
     });
 
     /// <summary>If the IPv4 address returns after the VIP, the engine restores this order; see OwnAddressTests in Lab.</summary>
-    [SkippableTheory]
+    [Theory]
     [InlineData("", "10.77.0.1")]                                           // in the subnet of both
     [InlineData("default dev eth0", "192.0.2.1")]                           // no gateway to choose the address by
     [InlineData("192.0.2.1 dev eth1", "192.0.2.1")]                         // an interface without an address of its own
@@ -64,7 +64,7 @@ public sealed class NetlinkAddressTableTests
         Assert.Matches(@"src (10\.77\.0\.11|2001:db8:77::11) ", Ip($"route get {destination}"));
     });
 
-    [SkippableFact]
+    [Fact]
     public Task Skipping_duplicate_address_detection_makes_a_tentative_address_usable() => Run(() =>
     {
         // Without a carrier, duplicate address detection does not start.

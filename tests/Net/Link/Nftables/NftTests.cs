@@ -6,7 +6,7 @@ namespace HaActors.Net.Tests.Link.Nftables;
 /// <summary>Tests the queries that bypass libnftables.</summary>
 public sealed class NftTests
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData("inet", "ip")]
     [InlineData("ip", "ip6")]
     [InlineData("ip6", "arp")]
@@ -22,7 +22,7 @@ public sealed class NftTests
         Assert.False(nft.HasTable(family, "first"));
     });
 
-    [SkippableFact]
+    [Fact]
     public Task Counters_of_one_table_are_read_even_if_the_reply_needs_several_datagrams() => Run(nft =>
     {
         var expected = Enumerable.Range(0, 600).ToDictionary(i => $"c{i}", i => (long)i << 32);
@@ -33,7 +33,7 @@ public sealed class NftTests
         Assert.Null(nft.ReadCounters("inet", "missing"));
     });
 
-    [SkippableFact]
+    [Fact]
     public Task Trial_reports_what_the_kernel_rejects_and_leaves_the_tables_of_a_node_alone() => Run(node =>
     {
         const string script = "add table ip haactors_a\nadd chain ip haactors_a in { type filter hook input priority 0; }\n";
@@ -55,7 +55,7 @@ public sealed class NftTests
 
     private static Task Run(Action<Nft> test) => TestNetworkNamespace.Run(() =>
     {
-        Skip.IfNot(NftLibrary.IsInstalled, "needs libnftables: Debian package libnftables1");
+        Assert.SkipUnless(NftLibrary.IsInstalled, "needs libnftables: Debian package libnftables1");
         using var nft = new Nft();
         test(nft);
     });

@@ -13,7 +13,7 @@ public sealed class FrameReaderTests
     private const int Count = 40;
     private const int Rounds = 30;              // more frames than there are slots
 
-    [SkippableFact]
+    [Fact]
     public Task Reader_returns_only_frames_of_its_ether_type_complete_and_in_order() => TestNetworkNamespace.Run(() =>
     {
         TestNetworkNamespace.Ip("link set eth0 up");

@@ -5,7 +5,7 @@ namespace HaActors.Net.Tests.Native.Processes;
 /// <summary>Tests thread scheduling priorities.</summary>
 public sealed class RealtimeThreadTests
 {
-    [SkippableFact]
+    [Fact]
     public void Raised_priority_is_not_inherited_by_new_threads()
     {
         var (own, started) = (0, 0);
@@ -20,7 +20,7 @@ public sealed class RealtimeThreadTests
         thread.Start();
         thread.Join();
 
-        Skip.If(own == Nice(), "needs CAP_SYS_NICE");
+        Assert.SkipWhen(own == Nice(), "needs CAP_SYS_NICE");
         Assert.Equal((-15, 0), (own, started));
     }
 

@@ -37,13 +37,13 @@ public sealed class HpackPeerTests
             print(*[(name + b": " + value).hex() for name, value in decoder.decode(bytes.fromhex(line), raw=True)])
         """;
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
     public void Codec_interoperates_with_python_hpack_in_both_directions(int seed)
     {
-        Skip.IfNot(File.Exists(Package), "needs Debian package python3-hpack");
+        Assert.SkipUnless(File.Exists(Package), "needs Debian package python3-hpack");
         var decoder = new HpackDecoder(4096);
         var (blocks, expected) = (new StringBuilder(), new StringBuilder());
         var lines = Run(Writer, seed.ToString(), "").Split('\n', StringSplitOptions.RemoveEmptyEntries);

@@ -6,7 +6,7 @@ namespace HaActors.Host.Tests.Admin.Rollout.Sequences;
 
 /// <summary>The limits and the output of <c>config apply --publish</c>, on a pair with the users 1 and 2.</summary>
 [Trait("Tier", "Full")]
-public sealed class ApplyPublishTests : IAsyncLifetime, IDisposable
+public sealed class ApplyPublishTests : IAsyncLifetime
 {
     private readonly FileWalk _walk = new(AccessUse.Passwords);
 
@@ -16,11 +16,13 @@ public sealed class ApplyPublishTests : IAsyncLifetime, IDisposable
 
     private Node H2 => Site.Cluster.Nodes[1];
 
-    public Task InitializeAsync() => _walk.StartAsync();
+    public async ValueTask InitializeAsync() => await _walk.StartAsync();
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose() => _walk.Dispose();
+    public ValueTask DisposeAsync()
+    {
+        _walk.Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     [Theory]
     [InlineData(false)]

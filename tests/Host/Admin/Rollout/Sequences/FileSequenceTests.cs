@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace HaActors.Host.Tests.Admin.Rollout.Sequences;
 
 /// <summary>

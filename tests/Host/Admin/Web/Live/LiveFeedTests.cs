@@ -17,14 +17,14 @@ public sealed class LiveFeedTests : IAsyncLifetime
     private readonly ManualClock _time = new();
     private LiveFeed _feed = null!;
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         var console = new NodeConsole(_system.ActorOf(Props.Create(() => new LiveGuardian(_state))), TestTimeout, TestReloader.Create());
         _feed = new LiveFeed(() => console, new TrafficHistory(() => console, TimeProvider.System), _time);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _timeout.Dispose();
         await _system.Terminate().WaitAsync(TestTimeout);

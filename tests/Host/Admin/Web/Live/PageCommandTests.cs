@@ -23,16 +23,16 @@ public sealed class PageCommandTests : IAsyncLifetime
     private readonly HttpClient _client = new() { Timeout = TestTimeout };
     private StatusPages _pages = null!;
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         _pages = Start("alice:secret");
         _client.BaseAddress = _pages.Address;
         _client.DefaultRequestHeaders.Authorization =
             new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes("alice:secret")));
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _client.Dispose();
         await _pages.DisposeAsync();

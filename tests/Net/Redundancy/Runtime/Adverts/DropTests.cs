@@ -72,7 +72,7 @@ public sealed class DropTests : IDisposable
         Enum.GetValues<DropReason>()
             .Except(Triggers.Keys)
             .Except([DropReason.None])
-            .Except(VrrpAdvertTests.Rejected().Select(row => (DropReason)row[0])));
+            .Except(VrrpAdvertTests.Rejected().Select(row => row.Data.Item1)));
 
     private static byte[] VrrpFrame(byte id, WireAddress? destination = null)
     {
