@@ -21,16 +21,16 @@ public sealed class ProcessDeathTests(ITestOutputHelper output)
         cluster.Start($$"""
             ha {
               cluster { name = lab, seeds = {{cluster.Seeds}} }
+              placement.return-home = true
               vips { web { id = 51, addresses = ["10.77.0.101/24"], home = h1, advert-interval = 2s } }
             }
 
             """);
 
-        Await(
-            () =>
-                Holders(Hosts) == "h1"
-                && nodes.All(node => node.ShowTable("vip") is [var vip] && vip["owner"] == "h1" && vip["ranking"].Split(' ').Length == 3),
-            () => "a plan");
+        cluster.Await(
+            "h1 to own the VIP by the plan",
+            () => Holders(Hosts) == "h1" && nodes.All(node =>
+                node.ShowTable("vip") is [var vip] && vip["owner"] == "h1" && vip["ranking"].Split(' ') is ["h1", _, _]));
         var successor = nodes[1].ShowTable("vip")[0]["ranking"].Split(' ')[1];
         var probe = PingProbe.Start("client", [Vip]);
         Thread.Sleep(200);

@@ -23,6 +23,7 @@ public sealed class WaitingRoomTests(ITestOutputHelper log)
         cluster.Start($$"""
             ha.cluster { name = lab, seeds = {{cluster.Seeds}} }
             ha.vips.web { id = 51, addresses = ["{{Vip}}/24"], home = h1 }
+            ha.placement.return-home = true
             {{StartSite()}}
             """);
         LabNode h1 = cluster.Nodes[0], h2 = cluster.Nodes[1];
