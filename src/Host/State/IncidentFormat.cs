@@ -11,16 +11,22 @@ internal sealed class IncidentFormat : StateFormat<Incident[]>
     public override string Content => "incidents";
 
     public override byte[] Encode(Incident[] value) =>
-        JsonSerializer.SerializeToUtf8Bytes(new StoredIncidents(Version, value), StateJson.Default.StoredIncidents);
+        JsonSerializer.SerializeToUtf8Bytes(
+            new StoredIncidents(Version, value, RecordsUndecided: true), StateJson.Default.StoredIncidents);
 
-    public override Incident[] Decode(byte[] bytes)
+    public override Incident[] Decode(byte[] bytes) => RequireValid(Parse(bytes).Incidents, entry => entry?.IsValid() == true);
+
+    public override bool NeedsFile(Incident[] value) => value.Length > 0;
+
+    public static StoredIncidents Parse(byte[] bytes)
     {
         var stored = JsonSerializer.Deserialize(bytes, StateJson.Default.StoredIncidents);
         RequireVersion(stored?.Version, Version);
-        return RequireValid(stored!.Incidents, entry => entry?.IsValid() == true);
+        return stored!;
     }
-
-    public override bool NeedsFile(Incident[] value) => value.Length > 0;
 }
 
-internal sealed record StoredIncidents(int Version, Incident[] Incidents);
+/// <param name="RecordsUndecided">
+/// True if the writer keeps the record of <see cref="UndecidedSettings"/>. Every run rewrites this file, and release 0.12 drops the member.
+/// </param>
+internal sealed record StoredIncidents(int Version, Incident[] Incidents, bool RecordsUndecided = false);

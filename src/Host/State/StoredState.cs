@@ -66,15 +66,18 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
     }
 
     /// <summary>
-    /// Returns the keys of the undecided settings with which the node has run. Null if a node has run here that kept no such record.
+    /// Returns the keys of the undecided settings with which the node has run. Null if the last run here kept no such record.
     /// </summary>
     public static IReadOnlyCollection<string>? ReadUndecided(string? folder)
     {
         if (folder is null)
             return [];
         var path = Path.Combine(folder, UndecidedFile);
+        var incidents = Path.Combine(folder, IncidentFile);
         if (!File.Exists(path))
-            return File.Exists(Path.Combine(folder, IncidentFile)) ? null : [];
+            return File.Exists(incidents) ? null : [];
+        if (IsFromRelease012(incidents))
+            return null;
         var format = new UndecidedFormat();
         return TryDecode(path, format) is null ? format.Decode(File.ReadAllBytes(path)) : [];
     }
@@ -214,6 +217,11 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
         _onDispose.Clear();
         _folderLock?.Dispose();
     }
+
+    // The record of undecided settings is then left from a failed upgrade, or from before the node went back.
+    private static bool IsFromRelease012(string incidents) => File.Exists(incidents)
+        && TryDecode(incidents, new IncidentFormat()) is null
+        && !IncidentFormat.Parse(File.ReadAllBytes(incidents)).RecordsUndecided;
 
     private static string? TryDecode<T>(string path, StateFormat<T> format)
         where T : class

@@ -51,6 +51,24 @@ public sealed class UndecidedSettingsTests : IDisposable
         Assert.Null(Start(First));
     }
 
+    [Fact]
+    public void Node_that_has_run_the_last_release_again_starts_with_a_warning()
+    {
+        Assert.Equal([], Start(""));
+        _files.Write("incidents.json", """{"version":1,"incidents":[]}""");
+
+        Assert.Equal(["ha.services.a.allow"], Start(First));
+    }
+
+    [Fact]
+    public void Incidents_of_this_release_admit_no_new_setting()
+    {
+        Assert.Equal([], Start(""));
+        File.WriteAllBytes(Path.Combine(_files.Folder, "incidents.json"), new IncidentFormat().Encode([]));
+
+        Assert.Null(Start(First));
+    }
+
     private ConfigResult Read(string more) =>
         new HaConfigReader(TestConfig.Machine, "h1").WithUndecided().ReadFile(_files.Write("node.conf", Decided + more), revision: 1);
 
