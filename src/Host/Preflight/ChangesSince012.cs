@@ -136,7 +136,8 @@ internal sealed class ChangesSince012(ConfigResult read) : ReleaseChanges("0.12"
                 + "Name such paths in a rule, as in path-beg /public/ //public/"),
         new(
             Backends(backend => backend.Http.Folder is { HasListings: true } && backend.Http.Rules.Any(GuardsPath)),
-            "a listing now omits the entries that rules refuse to an unknown client"),
+            "a listing now omits the entries that rules refuse to an unknown client, so a mirror job may delete its copies; "
+                + "give that job a site of its own, with allow or password-file"),
     ];
 
     private static bool ForbidsCaching(RouteHeader header) =>

@@ -7,12 +7,15 @@ namespace HaActors.Proxy.Listings;
 
 /// <summary>
 /// Finds the entries that written rules refuse to an unknown client: one in no listed network and within all rates, which sends a GET
-/// without further headers. A refusal that applies to the folder too does not count, because the page's visitors have passed it.
+/// with only Host and User-Agent. A refusal that applies to the folder too does not count, because the page's visitors have passed it.
 /// Used by one disk thread.
 /// </summary>
 /// <param name="maxLength">Of a path.</param>
 internal sealed class ListingRules(string host, int maxLength)
 {
+    // Every ordinary client sends one. This one is on no list of bots or browsers.
+    private const string UserAgent = "unlisted/1.0";
+
     private readonly Dictionary<HttpCondition, TextCondition> _tests = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<string> _passed = [];
     private readonly byte[] _buffer = new byte[maxLength + host.Length];
@@ -77,11 +80,17 @@ internal sealed class ListingRules(string host, int maxLength)
             HttpSubject.Path or HttpSubject.Url => Matches(text, path) || (isGuard && Matches(text, path.ToLowerInvariant())),
             HttpSubject.Method => Matches(text, "GET"),
             HttpSubject.Host or HttpSubject.TerminatedServerName => Matches(text, host),
-            HttpSubject.Header or HttpSubject.FullHeader => text.Name.Equals("host", StringComparison.OrdinalIgnoreCase)
-                && Matches(text, host),
+            HttpSubject.Header or HttpSubject.FullHeader => FindHeader(text.Name) is { } value && Matches(text, value),
             _ => false,
         },
         _ => leaf is null or HttpCondition.Tls,
+    };
+
+    private string? FindHeader(string name) => name.ToLowerInvariant() switch
+    {
+        "host" => host,
+        "user-agent" => UserAgent,
+        _ => null,
     };
 
     private bool Matches(HttpCondition.Text test, string text)

@@ -124,6 +124,19 @@ public sealed partial class ListingTests : DownloadTest
             Assert.Equal(200, (await GetAsync($"a.test/d/{link}", Alice)).Status);
     }
 
+    [Theory]
+    [InlineData("!{ hdr(User-Agent) -m found }", "a.sql b.iso")]
+    [InlineData("!{ hdr-reg(User-Agent) . }", "a.sql b.iso")]
+    [InlineData("!{ hdr(User-Agent) partner }", "a.sql")]
+    [InlineData("!{ hdr(X-Token) -m found }", "a.sql")]
+    public async Task Unknown_client_sends_a_user_agent_and_no_token(string condition, string expected)
+    {
+        Create("a.sql", "b.iso");
+        Start(Listed + $"rules = [\"deny if {{ path-end .iso }} {condition}\"]");
+
+        Assert.Equal(expected, string.Join(' ', await ListAsync("/")));
+    }
+
     [Fact]
     public async Task Rule_of_the_frontend_omits_an_entry_only_for_its_host()
     {
