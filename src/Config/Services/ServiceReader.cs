@@ -68,7 +68,8 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         if (atServers.Check == "smtp" && IsServerLocal() && !DecidesOnProxyHeader(name))
         {
             var rule = "must be set, because the mail server sees this machine's address for every client, and relays all mail if it "
-                + $"trusts that address. Write {block.Path}.proxy-protocol = on, or off if it does not trust it";
+                + $"trusts that address. Let the server expect the PROXY header, and then write {block.Path}.proxy-protocol = on. "
+                + "Write off if it does not trust that address";
             Reading.FailUndecided($"{block.Path}.proxy-protocol", null, rule, block.Source);
         }
 

@@ -26,7 +26,8 @@ internal static class UnguardedNames
                 var listed = frontend.Tls.ClientAuthByName.FirstOrDefault(entry => ReferenceEquals(entry.Auth, auth))?.Names;
                 var remedy = $"In {(listed is null ? "a new" : "its")} entry of ha.frontends.{frontend.Name}.tls.client-auth, "
                     + $"write names = [{string.Join(", ", (listed ?? []).Concat(open).Select(HoconText.Quote))}]. "
-                    + "To keep a name open, list it in an entry with client-verify = none";
+                    + "To keep a name open, list it in an entry with client-verify = none, or optional, as in "
+                    + $"client-auth.open {{ names = [{HoconText.Quote(open[0])}], client-verify = none }}";
                 var rule = $"requires a client certificate as {guarded[0]}, but not as {string.Join(", ", open)}. "
                     + (open.TrueForAll(ClientAuthReader.IsServerName) ? remedy : $"Give {guarded[0]} a site of its own");
                 reading.FailUndecided($"ha.sites.{site.Name}", null, rule, root.Find(["ha", "frontends", frontend.Name])?.Source ?? "");

@@ -278,7 +278,7 @@ public sealed class ServiceEntryTests
 
         TestConfig.ReadValid($"{text}ha.services.x.proxy-protocol = off");
         TestConfig.ReadValid($"{text}ha.service-defaults.proxy-protocol = on");
-        Assert.Contains("Write ha.services.x.proxy-protocol = on", TestConfig.ReadSingleError(text).Rule);
+        Assert.Contains("expect the PROXY header, and then write ha.services.x.proxy-protocol = on", TestConfig.ReadSingleError(text).Rule);
     }
 
     [Theory]
