@@ -11,7 +11,8 @@ internal static class PacketLoss
     public static void Require()
     {
         LabFixture.Require();
-        Assert.SkipWhen(Shell.Try("sh", "-c", "PATH=$PATH:/usr/sbin:/sbin command -v nft").Status != 0, "needs nft: Debian package nftables");
+        Assert.SkipWhen(
+            Shell.Try("sh", "-c", "PATH=$PATH:/usr/sbin:/sbin command -v nft").Status != 0, "needs nft: Debian package nftables");
     }
 
     /// <summary>Drops all packets from the given addresses to a host, from the host to them, or both.</summary>

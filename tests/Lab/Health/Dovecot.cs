@@ -26,7 +26,10 @@ internal sealed class Dovecot
     {
         var dovecot = Prepare("/usr/sbin/dovecot", "dovecot-core");
         foreach (var module in new[] { "imap", "pop3", "lmtp" })
-            Assert.SkipUnless(File.Exists($"/usr/lib/dovecot/{module}"), $"needs /usr/lib/dovecot/{module}: Debian package dovecot-{module}d");
+        {
+            Assert.SkipUnless(
+                File.Exists($"/usr/lib/dovecot/{module}"), $"needs /usr/lib/dovecot/{module}: Debian package dovecot-{module}d");
+        }
         var config = dovecot.Write("dovecot.conf", $$"""
             base_dir = {{dovecot.Folder}}/run
             state_dir = {{dovecot.Folder}}/state

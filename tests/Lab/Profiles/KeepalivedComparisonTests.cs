@@ -17,7 +17,8 @@ public sealed class KeepalivedComparisonTests(ITestOutputHelper output)
     [MemberData(nameof(Profiles))]
     public async Task No_fault_costs_more_than_behind_keepalived_and_no_connection_hangs(NetworkProfile profile)
     {
-        Assert.SkipUnless(LabKeepalived.IsInstalled && File.Exists("/usr/sbin/haproxy"), "needs the Debian packages keepalived and haproxy");
+        Assert.SkipUnless(
+            LabKeepalived.IsInstalled && File.Exists("/usr/sbin/haproxy"), "needs the Debian packages keepalived and haproxy");
 
         var control = await MeasureAsync(profile, ProfilePairs.StartKeepalived);
         var own = await MeasureAsync(profile, ProfilePairs.StartHaActors);
@@ -39,7 +40,8 @@ public sealed class KeepalivedComparisonTests(ITestOutputHelper output)
     [InlineData("keepalived")]
     public void Client_on_the_segment_is_served_after_a_backup_that_was_cut_off_is_lost(string product)
     {
-        Assert.SkipUnless(LabKeepalived.IsInstalled && File.Exists("/usr/sbin/haproxy"), "needs the Debian packages keepalived and haproxy");
+        Assert.SkipUnless(
+            LabKeepalived.IsInstalled && File.Exists("/usr/sbin/haproxy"), "needs the Debian packages keepalived and haproxy");
         using var network = new ProfileNetwork(NetworkProfile.Forwarding);
         using var traffic = new EchoTraffic(network);
         HandoverSite.Run(network.ClientHost, "sysctl", "-qw", "net.ipv4.neigh.eth0.delay_first_probe_time=1200");

@@ -101,7 +101,8 @@ public sealed class PhpVariableTests : PhpTest
 
     private async Task StartBothAsync(string http3)
     {
-        Assert.SkipUnless(File.Exists("/usr/sbin/nginx") && Environment.IsPrivilegedProcess, "needs root and the Debian package nginx-light");
+        Assert.SkipUnless(
+            File.Exists("/usr/sbin/nginx") && Environment.IsPrivilegedProcess, "needs root and the Debian package nginx-light");
         Write(Dump, "index.php", "a.php", "d/index.php");
         Files.Write("body", RandomNumberGenerator.GetHexString(200_000));
         using var ca = new TestCa();
