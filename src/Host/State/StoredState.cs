@@ -39,6 +39,8 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
     // Keeps `haactors restore` from writing to the folder of a running node.
     private IDisposable? _folderLock;
 
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>Returns a message for each file that this release would set aside. Changes nothing.</summary>
     public static IEnumerable<string> FindUnreadableFiles(string? folder, string cluster) => folder is null ? [] : new[]
     {
@@ -180,7 +182,14 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
             return;
         foreach (var stale in file.Load() ?? [])
             health.Restore(stale);
-        health.StalePrimariesChanged += CreateDelayedSave(file, () => [.. health.StalePrimaries]);
+
+        // Without a delay: nodes that all crash before the write would return to a server that lacks data.
+        var reading = new Lock();
+        health.StalePrimariesChanged += () =>
+        {
+            lock (reading)
+                _ = file.SaveAsync([.. health.StalePrimaries]);
+        };
     }
 
     public void Attach(AlertTable alerts)
@@ -258,7 +267,7 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
         return () =>
         {
             if (!Interlocked.Exchange(ref isDue, true))
-                _ = Task.Delay(SaveDelay).ContinueWith(_ => SaveIfDue(), TaskScheduler.Default);
+                _ = Task.Delay(SaveDelay, Time).ContinueWith(_ => SaveIfDue(), TaskScheduler.Default);
         };
 
         void SaveIfDue()

@@ -157,6 +157,21 @@ public sealed class StateFileTests : IDisposable
         Assert.Equal(content, File.ReadAllText($"{path}.rejected"));
     }
 
+    [Fact]
+    public async Task Barred_database_server_is_stored_without_a_delay()
+    {
+        var bar = new StalePrimary("pair", "first", "second", 1000, IsObserved: true) { BarredAtUnixMs = 2000 };
+        var path = Path.Combine(_files.Folder, "primaries.json");
+        var health = new HealthStateStore();
+        using var state = new StoredState(_files.Folder, _problems, NullLogger.Instance) { Time = _clock };
+        state.Attach(health);
+
+        health.Restore(bar);
+
+        await Poll.UntilAsync(() => File.Exists(path));
+        Assert.Equal([bar], new StalePrimaryFormat().Decode(File.ReadAllBytes(path)));
+    }
+
     private StateFile<IReadOnlyCollection<Ban>> Open(string name) =>
         new(Path.Combine(_files.Folder, name), new BanFormat(), _problems, NullLogger.Instance) { Time = _clock };
 }
