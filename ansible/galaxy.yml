@@ -1,7 +1,7 @@
 ---
 namespace: haactors
 name: cluster
-version: 0.13.0 # noqa galaxy[version-incorrect]
+version: 0.14.0 # noqa galaxy[version-incorrect]
 description: Installs, configures and upgrades a cluster of HaActors load balancers
 readme: README.md
 authors: [HaActors contributors]

@@ -27,7 +27,7 @@ internal static class Snapshots
             [.. plan.Rankings.Where(pair => pair.Value.Nodes[0] == name).Select(pair => new ClusterMessages.OwnedVip(pair.Key, 0, ""))])
         {
             Leader = $"{view.Leader}",
-            Release = "0.12.0",
+            Release = "0.13.0",
         });
         return reports.Aggregate(ClusterSnapshot.Empty(addresses["h1"]).With(view).With(plan), (snapshot, report) => snapshot.With(report));
     }

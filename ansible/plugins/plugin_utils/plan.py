@@ -7,7 +7,7 @@ import re
 
 from ..module_utils.machine import NODE_FILE
 
-OLDEST_RELEASE = "0.12"
+OLDEST_RELEASE = "0.13"
 
 
 def to_numbers(version):

@@ -152,13 +152,13 @@ internal static class CheckCommand
 
     private static void ReportChanges(ConfigResult result, string? since, TextWriter errors)
     {
-        if (since is null || !ReleaseChanges.Releases.Contains(since))
+        if (!ReleaseChanges.IsEarlier(since))
             return;
         if (UnsupportedReleases.Contains(since))
             errors.WriteLine($"warning: upgrade all nodes to {UnsupportedReleases.Oldest} first; its check names the earlier changes");
-        foreach (var change in ReleaseChanges.DescribeSince(since, result))
+        foreach (var change in new ChangesSince013(result).Describe())
             errors.WriteLine(change);
-        errors.WriteLine($"note: CHANGELOG.md lists all changes since {since}, including those of commands, status and logs");
+        errors.WriteLine($"note: CHANGELOG.md lists all changes since {UnsupportedReleases.Oldest}, including those of commands and logs");
     }
 
     /// <summary>Returns null after writing the errors of the configuration, or of the TLS contexts that a node builds from it.</summary>

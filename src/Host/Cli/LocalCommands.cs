@@ -4,6 +4,7 @@ using HaActors.Config.Syntax;
 using HaActors.Config.Values;
 using HaActors.Host.Common;
 using HaActors.Host.Preflight;
+using HaActors.Net.Common;
 using HaActors.PbmProtocol.Client;
 
 namespace HaActors.Host.Cli;
@@ -37,7 +38,12 @@ internal sealed class LocalCommands(TextWriter output, TextWriter errors)
         var since = new Option<string>("--since")
         {
             Description = "List the changes since this release that affect the file. This is the default while its node runs that release.",
-        }.AcceptOnlyFromAmong(ReleaseChanges.Releases);
+        };
+        since.Validators.Add(parsed =>
+        {
+            if (parsed.Tokens is [{ Value: var release }] && !ReleaseChanges.IsEarlier(release))
+                parsed.AddError($"--since {release}: must be an earlier release, such as {UnsupportedReleases.Oldest}");
+        });
         var check = CreateWithFile("check", "Validates a configuration and reports all errors. The file - is standard input.", Run);
         since.HelpName = "RELEASE";
         check.Add(state);

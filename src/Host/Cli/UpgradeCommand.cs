@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Net.Sockets;
 using HaActors.Host.Common;
-using HaActors.Host.Preflight;
 using HaActors.Host.Upgrade;
 using HaActors.PbmProtocol;
 
@@ -55,8 +54,6 @@ internal static class UpgradeCommand
                 return new LibraryUpgrade(node, TimeProvider.System, Random.Shared, output, errors).RunAsync().GetAwaiter().GetResult();
             }
 
-            if (RunningRelease.Find(parsed.GetValue(socket)!) == "0.12" && ChangesSince012.ForwardsPerInterface())
-                errors.WriteLine($"note: {ChangesSince012.ForwardingStep}");
             if (!parsed.GetValue(all))
                 return RunAsync(parsed.GetValue(socket)!, new UpgradeNode(OwnProgram.Command), output, errors).GetAwaiter().GetResult();
             var cluster = new ClusterUpgradeCommand(parsed.GetValue(socket)!, output, errors)

@@ -1,15 +1,12 @@
 using HaActors.Config;
+using HaActors.Net.Common;
 using HaActors.Net.Model;
 
 namespace HaActors.Host.Preflight;
 
 /// <summary>One release's upgrade steps from CHANGELOG.md that depend on the configuration.</summary>
-/// <param name="previous">The release before it.</param>
-internal abstract class ReleaseChanges(string previous, ConfigResult read)
+internal abstract class ReleaseChanges(ConfigResult read)
 {
-    /// <summary>The values of <c>check --since</c>, including those that earlier releases accepted.</summary>
-    public static readonly string[] Releases = ["0.3", "0.4", "0.5", "0.6", "0.7", "0.8", "0.9", "0.10", "0.11", "0.12"];
-
     private const int MaxSubjects = 3;
 
     protected HostSettings Settings => read.Settings!;
@@ -18,17 +15,16 @@ internal abstract class ReleaseChanges(string previous, ConfigResult read)
 
     protected ConfigResult Read => read;
 
-    private string Previous => previous;
+    /// <summary>True for MAJOR.MINOR of any earlier release.</summary>
+    public static bool IsEarlier(string? release) => release == UnsupportedReleases.Oldest || UnsupportedReleases.Contains(release);
 
-    /// <summary>Returns one line for each later change that applies, with the first sites, backends or VIPs that it affects.</summary>
-    public static IEnumerable<string> DescribeSince(string since, ConfigResult read) =>
-        from release in new ReleaseChanges[] { new ChangesSince012(read) }
-        where Version.Parse(release.Previous) >= Version.Parse(since)
-        from change in release.ListChanges()
+    /// <summary>Returns one line for each change that applies, with the first sites, backends or VIPs that it affects.</summary>
+    public IEnumerable<string> Describe() =>
+        from change in ListChanges()
         let subjects = change.Subjects.Distinct().ToList()
         where subjects.Count > 0
         let others = subjects.Count > MaxSubjects ? $" and {subjects.Count - MaxSubjects} more" : ""
-        select $"changed since {release.Previous}: {string.Join(", ", subjects.Take(MaxSubjects))}{others}: {change.Text}";
+        select $"changed since {UnsupportedReleases.Oldest}: {string.Join(", ", subjects.Take(MaxSubjects))}{others}: {change.Text}";
 
     /// <summary>The most urgent come first.</summary>
     protected abstract Change[] ListChanges();

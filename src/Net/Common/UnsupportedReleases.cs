@@ -4,7 +4,7 @@ namespace HaActors.Net.Common;
 public static class UnsupportedReleases
 {
     /// <summary>The oldest release from which a cluster can upgrade to this one.</summary>
-    public const string Oldest = "0.12";
+    public const string Oldest = "0.13";
 
     /// <summary>Names them in a message.</summary>
     public const string Name = $"a release before {Oldest}";

@@ -183,7 +183,7 @@ public sealed class JoinTests : IInvitingNode, IDisposable
                 await JoinProtocol.WriteAsync(stream, reply, cancel);
             }, default);
 
-        Assert.Contains("runs a release before 0.12", (await Assert.ThrowsAsync<RevisionException>(() => fetching)).Message);
+        Assert.Contains("runs a release before 0.13", (await Assert.ThrowsAsync<RevisionException>(() => fetching)).Message);
     }
 
     [Fact]

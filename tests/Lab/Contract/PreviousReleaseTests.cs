@@ -46,7 +46,7 @@ public sealed class PreviousReleaseTests
         Assert.Equal(0, site.Node.Pbm("ban", "add", "192.0.2.7").Status);
         Assert.Equal(0, site.Node.Pbm("lb", "set-server", "-backend", "site-lab", "-server", "10_77_0_22_8080", "-state", "maint").Status);
         Poll.Until(() => ConnectProbe.Fetch("c", Vip, 83) is not null, "the kernel forwards");
-        Assert.Contains("changes since 0.12", Check());
+        Assert.Contains("changes since 0.13", Check());
         using var listener = UpgradeStreams.Listen("s", "10.77.0.21:8082");
         using var streams = new UpgradeStreams("c", IPEndPoint.Parse($"{Vip}:82"), listener, 2);
         var forwarded = new LongConnection("c", Vip, 83);
@@ -63,7 +63,7 @@ public sealed class PreviousReleaseTests
         Assert.Equal("s1", forwarded.CompleteRequest());
         Assert.Contains("192.0.2.7", site.Node.Pbm("ban", "show").Output);
         Assert.Contains(site.Node.ShowTable("lb"), row => row["backend"] == "site-lab" && row["admin"] == "maint");
-        Assert.DoesNotContain("since 0.12", Check());
+        Assert.DoesNotContain("since 0.13", Check());
         streams.Dispose();
         Poll.Until(() => site.Node.WorkerIds.Count == 1, "the previous worker has ended");
         Assert.Equal(0, site.Node.Stop());

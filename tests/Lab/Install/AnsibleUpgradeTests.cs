@@ -8,7 +8,7 @@ namespace HaActors.Lab.Tests.Install;
 [Trait("Tier", "Release")]
 public sealed class AnsibleUpgradeTests(ITestOutputHelper output)
 {
-    private const string Previous = "0.12.0", Wiki = "ha.sites.\"wiki.example.com\".to = \"10.0.0.21:8080\"\n";
+    private const string Previous = "0.13.0", Wiki = "ha.sites.\"wiki.example.com\".to = \"10.0.0.21:8080\"\n";
     private const string LocalKey = "ha.node.weight = 90\n";
 
     private static readonly string[] Hosts = ["lb1", "lb2"];

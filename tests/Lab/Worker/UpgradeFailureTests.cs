@@ -26,8 +26,8 @@ public sealed class UpgradeFailureTests
 
         AssertFails("no such library", UpgradeToScript("echo no such library >&2; exit 127"));
         AssertFails("cannot take over (exit status 0)", UpgradeToScript("exit 0"));
-        AssertFails("a release before 0.12", UpgradeToScript("echo ready to take over"));
-        AssertFails("a release before 0.12", UpgradeToScript("echo program: haactors 0.11.0 from /opt; echo ready to take over"));
+        AssertFails("a release before 0.13", UpgradeToScript("echo ready to take over"));
+        AssertFails("a release before 0.13", UpgradeToScript("echo program: haactors 0.12.0 from /opt; echo ready to take over"));
         AssertFails("format 0", UpgradeToScript("exec $real upgrade-trial 0"));
 
         File.WriteAllText(Programs.SharedConfig, $"{settings}ha.frontends.www.colour = blue");

@@ -6,11 +6,11 @@ namespace HaActors.Host.Tests.Admin.Rollout;
 
 public sealed class OtherReleaseTests
 {
-    private static readonly RolloutResponse Refusal = new() { Error = "unknown key", Retry = Retry.Never, Release = "0.12.0" };
+    private static readonly RolloutResponse Refusal = new() { Error = "unknown key", Retry = Retry.Never, Release = "0.13.0" };
 
     [Fact]
     public async Task Refusal_by_an_older_node_names_its_release() =>
-        Assert.StartsWith("lb2: unknown key\nlb2 runs release 0.12.0", await ValidateAsync(RolloutResponse.Done, Refusal));
+        Assert.StartsWith("lb2: unknown key\nlb2 runs release 0.13.0", await ValidateAsync(RolloutResponse.Done, Refusal));
 
     [Fact]
     public async Task Other_failures_do_not_blame_the_release()
