@@ -27,7 +27,7 @@ public sealed record ConfigResult(
     /// <summary>The node's own file. Null after a syntax error.</summary>
     internal ConfigDocument? Own { get; init; }
 
-    /// <summary>The configuration with frontends, backends and rules in place of its sites. Only for a valid one.</summary>
+    /// <summary>A valid configuration with frontends and backends in place of its sites, but without their routes and guards.</summary>
     internal Lazy<ConfigObject>? Expanded { get; init; }
 
     /// <summary>The configuration from <c>config apply</c> that has replaced the cluster-wide keys of <see cref="Own"/>, or null.</summary>
@@ -348,7 +348,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         var result = new ConfigResult(reading.Errors.IsEmpty ? settings : null, reading.Errors, reading.Keys, written)
         {
             Own = own,
-            Expanded = new(() => ServiceEntries.AddRuleText(new SiteRuleText(sites).AddRules(root), tcpServices)),
+            Expanded = new(() => ServiceEntries.AddRuleText(root, tcpServices)),
             Overlay = overlay,
             EarlierLists = _earlier?.Lists ?? [],
             InternalCa = reading.InternalCa,

@@ -8,12 +8,20 @@ internal static class KeyAdvice
 {
     public const string TaskPage = "To find a task in the manual, see docs/start/tasks.md";
 
+    /// <summary>The key with which <c>haactors expand</c> marks the entries of sites. No block accepts it.</summary>
+    public const string IncompleteKey = "incomplete";
+
+    private const string IncompleteAdvice = "haactors expand has printed this entry without the routes, access rules and headers of its "
+        + "site, so it cannot replace the site. Keep the site in ha.sites, and write here only the keys that you want to change";
+
     // A longer list is not read.
     private const int MaxListedKeys = 20;
 
     /// <summary>The keys within an unknown block can show what was meant, as in <c>tls.min-version</c>.</summary>
     public static string ForUnknownKey(string key, ConfigValue value, List<string> validKeys)
     {
+        if (key == IncompleteKey)
+            return IncompleteAdvice;
         var inner = ((value as ConfigObject)?.Fields ?? []).Select(field => FindKnown($"{key}.{field.Key}", field.Value, validKeys));
         return inner.FirstOrDefault(advice => advice is not null) ?? FindKnown(key, value, validKeys) ?? Search(key, value, validKeys);
     }

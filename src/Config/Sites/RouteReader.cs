@@ -83,9 +83,6 @@ internal sealed partial class RouteReader(
     /// <summary>Its own keys that become settings of a backend. Its backend.rules may use the ACLs of the levels around it.</summary>
     public ConfigObject BackendKeys => field ??= EntryKeys.SelectForBackend(WithInheritedAcls(), MergesCompression);
 
-    /// <summary>The entries whose keys a <see cref="PathRole.Merged"/> route has got.</summary>
-    private RouteReader[] Sources { get; init; } = [];
-
     private IEnumerable<ConfigObject> Entries =>
         (Levels.Last().Block.Find("paths") as ConfigObject)?.Fields.Select(entry => entry.Value).OfType<ConfigObject>() ?? [];
 
@@ -125,7 +122,6 @@ internal sealed partial class RouteReader(
         new(host, new PathKey($"{before.Path.Text} {entry.Path.Text}"), keys, section.DefaultsFor(keys), cookies, this)
         {
             Role = PathRole.Merged,
-            Sources = before == this || before.Role == PathRole.Merged ? [.. before.Sources, entry] : [before, entry],
         };
 
     /// <summary>False for a key that needs another kind of target.</summary>
@@ -208,14 +204,12 @@ internal sealed partial class RouteReader(
         return new SiteRoute(part, settings, SiteEntries.Customize(backend.Build(), overrides, defaults: null))
         {
             Parent = parent?.Name,
-            Sources = [.. Sources.Select(source => source.Name)],
             ChangesPool = PoolKeys.Any(key => block.Find(key) is not null)
                 || (block.Find("backend") is ConfigObject own && !own.Fields.All(field => RequestKeys.Contains(field.Key))),
             HasDefaultCodings = section.GetBool("compress") && overrides?.Find(["compression", "algo"]) is null,
             StickyCookie = Target == "to" && section.GetBool("sticky") ? StickyCookie : null,
             RateLimit = rate,
             RateLimitCounts = counts,
-            PasswordFile = passwordFile,
             WaitingRoomKey = settings.WaitingRoom is null ? null : section.Find("waiting-room"),
             LoginBackend = loginBackend,
         };

@@ -52,9 +52,6 @@ internal sealed record SiteRoute(SitePath Path, RouteSettings Settings, ConfigOb
     /// <summary>The backend of the path or site that encloses this one; null for the site.</summary>
     public string? Parent { get; init; }
 
-    /// <summary>For a <see cref="PathRole.Merged"/> route: the backends of the entries whose keys it adds to its parent.</summary>
-    public ImmutableArray<string> Sources { get; init; } = [];
-
     /// <summary>True if it sets a key that makes it use its servers differently from <see cref="Parent"/>.</summary>
     public bool ChangesPool { get; init; }
 
@@ -71,9 +68,6 @@ internal sealed record SiteRoute(SitePath Path, RouteSettings Settings, ConfigOb
 
     /// <summary>The keys of the backend of <see cref="RouteSettings.Login"/>.</summary>
     public ConfigObject? LoginBackend { get; init; }
-
-    /// <summary>The source of <see cref="RouteSettings.Users"/>.</summary>
-    public ConfigScalar? PasswordFile { get; init; }
 
     /// <summary>The source of <see cref="RouteSettings.WaitingRoom"/>; null if that is null.</summary>
     public ConfigValue? WaitingRoomKey { get; init; }

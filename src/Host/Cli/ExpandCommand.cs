@@ -1,4 +1,5 @@
 using HaActors.Config;
+using HaActors.Config.Reference;
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
 using HaActors.Host.Common;
@@ -16,20 +17,27 @@ internal static class ExpandCommand
             errors.WriteLine(error);
         if (result.Settings is null)
             return ExitStatus.BadConfiguration;
-        Write("ha.frontends", result.Expanded!.Value.Find(["ha", "frontends"]), "", output);
-        Write("ha.backends", result.Expanded.Value.Find(["ha", "backends"]), "", output);
+        var services = result.Settings.Services;
+        var frontends = services.Frontends.Where(frontend => frontend.Http is { Sites.IsEmpty: false }).Select(frontend => frontend.Name);
+        var backends = services.Backends.Where(backend => backend.Http.Route is not null).Select(backend => backend.Name);
+        Write("ha.frontends", MarkIncomplete(result.Expanded!.Value.Find(["ha", "frontends"]), frontends), "", output);
+        Write("ha.backends", MarkIncomplete(result.Expanded.Value.Find(["ha", "backends"]), backends), "", output);
+        return ExitStatus.Success;
+    }
 
-        // Without this refusal, the output would pass for a replacement of these sites, although it can publish their private files.
-        var sites = result.Settings.Services.Backends
-            .Where(backend => backend.Http.Folder is { IsInternal: true }).Select(backend => backend.Site).Distinct().ToList();
-        foreach (var site in sites)
+    // The proxy applies the routes and guards of sites itself. Without this key, the output would run, and admit everybody.
+    private static ConfigObject? MarkIncomplete(ConfigValue? entries, IEnumerable<string> names)
+    {
+        if (entries is not ConfigObject block)
+            return null;
+        var marked = BlockBuilder.From(block);
+        foreach (var name in names)
         {
-            errors.WriteLine(
-                $"The output is incomplete: frontends and backends cannot express the internal paths of {site}. They do not follow "
-                + "X-Accel-Redirect, and a wider root would publish the files. Keep this site in ha.sites.");
+            var mark = new BlockBuilder(block).Set(KeyAdvice.IncompleteKey, "lacks the routes and access rules of ha.sites").Build();
+            marked.Set(name, BlockBuilder.Merge(mark, block.Find(name)));
         }
 
-        return sites.Count == 0 ? ExitStatus.Success : ExitStatus.BadConfiguration;
+        return marked.Build();
     }
 
     private static void Write(string key, ConfigValue? value, string indent, TextWriter output)

@@ -1,4 +1,3 @@
-using HaActors.Config.Syntax;
 using HaActors.Net.Certificates;
 using HaActors.Net.Model.Tls;
 using HaActors.Proxy.Tls;
@@ -52,14 +51,6 @@ public sealed class InternalSiteTests : IDisposable
             """);
 
         Assert.Equal(["a.test", "c.test"], selection.ByName.Keys.Order());
-    }
-
-    [Fact]
-    public void Expanded_configuration_has_the_same_certificate()
-    {
-        var expanded = HoconText.Write((ConfigObject)Read(App).Expanded!.Value.Find("ha")!);
-
-        Assert.NotNull(Select(expanded).ByName["app.test"][0].InternalId);
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using HaActors.Config.Syntax;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using HaActors.Tests.Shared;
@@ -55,24 +54,6 @@ public sealed class SiteTests
         Assert.Equal(["site-shop_test", "site-shop_test_c", "site-shop_test_files"], site.Pools.Order());
         Assert.Equal("site-shop_test_c", site.Paths.Single(path => path.Prefix == "/c/d").Pool);
         Assert.Equal(["/srv"], site.Folders);
-    }
-
-    [Fact]
-    public void Expanded_form_has_the_routes_as_rules_that_can_be_read_again()
-    {
-        var root = TestConfig.Text(Shop + TestConfig.App + """
-            ha.sites { "*.a.test" { to = "a:80", https = off, rate-limit = "5/1s" }, "b.a.test" { to = "b:80", https = off } }
-            ha.sites."b.a.test".paths { "/x/y" { allow = "10.0.0.0/8", headers.A = "1%" }, "*.php" { redirect = "http://c" } }
-            ha.frontends.sites-http { bind = ":8080", rules = ["use-backend app"] }
-            """).Expanded!.Value;
-        var services = TestConfig.ReadValid(HoconText.Write((ConfigObject)root.Find("ha")!)).Services;
-
-        Assert.Equal(
-            ["sites-redirect", "site-b_a_test__php", "site-b_a_test_x_y", "site-b_a_test_x_y", "site-b_a_test", "site-__a_test", "app"],
-            RoutesOf(services.Frontends[0]).Select(name => name.Contains("php") ? name[..^9] : name));
-        Assert.Equal(8080, services.Frontends[0].Binds.Single().Port);
-        Assert.NotNull(Assert.Single(services.Frontends[0].Limits).When);
-        Assert.Equal(new HttpAction.Deny(403), services.Backends.Single(each => each.Name == "site-b_a_test_x_y").Http.Rules[0].Action);
     }
 
     [Theory]
@@ -156,7 +137,4 @@ public sealed class SiteTests
         Assert.Equal("json", Read("ha.log { format = json, sessions.to = stdout }").Frontends[0].LogFormat);
 
     private static NodeConfiguration Read(string text) => TestConfig.ReadValid(Shop + text).Services;
-
-    private static IEnumerable<string> RoutesOf(FrontendSettings frontend) =>
-        frontend.Http!.Rules.Select(rule => ((HttpAction.UseBackend)rule.Action).Backend);
 }

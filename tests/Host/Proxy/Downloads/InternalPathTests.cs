@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using HaActors.Host.Cli;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Proxy.Downloads;
@@ -228,21 +227,6 @@ public sealed class InternalPathTests : DownloadTest
         Assert.Empty(result.Errors);
         Assert.Equal(expected is null ? 0 : 1, warnings.Count);
         Assert.All(warnings, warning => Assert.Contains(expected!, warning));
-    }
-
-    [Theory]
-    [InlineData(Application, 1, "^The output is incomplete: .* of a.test. .*X-Accel-Redirect.*$")]
-    [InlineData("to = @A", 0, "^$")]
-    public void Expand_reports_a_site_that_it_cannot_express(string keys, int status, string expected)
-    {
-        var file = Files.Write("node.conf", Expand(TextOf($"\"a.test\" {{ {keys} }}")));
-        using var output = new StringWriter();
-        using var errors = new StringWriter();
-
-        Assert.Equal(status, ExpandCommand.Run(file, output, errors));
-
-        Assert.Matches(expected, errors.ToString());
-        Assert.Contains("site-a_test", output.ToString());
     }
 
     private static string Url(params string[] headers) =>
