@@ -3,6 +3,7 @@ using HaActors.Proxy.Cache;
 using HaActors.Proxy.Content;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Folders;
+using HaActors.Proxy.Guards;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Rules;
 

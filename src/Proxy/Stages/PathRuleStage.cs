@@ -1,6 +1,7 @@
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Guards;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Rules;
 

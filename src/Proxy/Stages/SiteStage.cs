@@ -3,6 +3,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Frontends;
+using HaActors.Proxy.Guards;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Rules;
 

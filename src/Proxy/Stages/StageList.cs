@@ -3,6 +3,7 @@ using HaActors.Proxy.Cache;
 using HaActors.Proxy.Compressors;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Folders;
+using HaActors.Proxy.Guards;
 using HaActors.Proxy.Pipeline;
 
 namespace HaActors.Proxy.Stages;

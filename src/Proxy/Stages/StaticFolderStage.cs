@@ -7,6 +7,7 @@ using HaActors.Proxy.Broker;
 using HaActors.Proxy.Compressors;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Folders;
+using HaActors.Proxy.Guards;
 using HaActors.Proxy.Listings;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Rules;

@@ -6,6 +6,7 @@ using System.Text.Json.Nodes;
 using HaActors.Config;
 using HaActors.Host.Logging;
 using HaActors.Host.Preflight;
+using HaActors.Host.Tests.Proxy.Guards;
 using HaActors.Net.Passwords;
 using HaActors.Proxy.Log;
 using HaActors.Tests.Shared;

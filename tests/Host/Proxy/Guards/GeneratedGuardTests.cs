@@ -2,7 +2,7 @@ using System.Net;
 using HaActors.Host.Tests.Proxy.Php;
 using HaActors.Tests.Shared;
 
-namespace HaActors.Host.Tests.Proxy.Paths;
+namespace HaActors.Host.Tests.Proxy.Guards;
 
 /// <summary>
 /// Combines guards, exceptions, rewrites and spellings in front of real servers. Each server has the pages /admin/a, /shop and /public/a,

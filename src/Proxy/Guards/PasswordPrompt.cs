@@ -2,7 +2,7 @@ using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Rules;
 
-namespace HaActors.Proxy.Stages;
+namespace HaActors.Proxy.Guards;
 
 /// <summary>The 401 of basic authentication. A visitor who cancels the prompt sees its body. Allocates nothing.</summary>
 internal static class PasswordPrompt

@@ -1,6 +1,6 @@
 using HaActors.Proxy.Rules;
 
-namespace HaActors.Proxy.Stages;
+namespace HaActors.Proxy.Guards;
 
 /// <summary>What a path in a <see cref="NameList"/> stands for.</summary>
 /// <param name="IsOwn">True if the file has the name without a rewrite, so that all keys of its entries apply.</param>

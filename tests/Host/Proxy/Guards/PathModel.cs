@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace HaActors.Host.Tests.Proxy.Paths;
+namespace HaActors.Host.Tests.Proxy.Guards;
 
 /// <summary>A random site, and what the manual's rule of paths says about it. It shares no code with the product.</summary>
 internal sealed class PathModel

@@ -6,7 +6,7 @@ using HaActors.Proxy.Matching;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Rules;
 
-namespace HaActors.Proxy.Stages;
+namespace HaActors.Proxy.Guards;
 
 /// <summary>The URL paths by which a request's file is known. They are normalized. The caller checks a writer for overflow.</summary>
 internal static class FileNames

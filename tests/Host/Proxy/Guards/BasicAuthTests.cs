@@ -1,7 +1,7 @@
 using System.Text;
 using HaActors.Tests.Shared;
 
-namespace HaActors.Host.Tests.Proxy;
+namespace HaActors.Host.Tests.Proxy.Guards;
 
 public sealed class BasicAuthTests : ConfiguredProxyTest
 {

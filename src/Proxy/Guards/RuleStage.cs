@@ -6,7 +6,7 @@ using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Rules;
 
-namespace HaActors.Proxy.Stages;
+namespace HaActors.Proxy.Guards;
 
 /// <summary>Whose rules a <see cref="RuleStage"/> runs.</summary>
 internal enum RuleOwner

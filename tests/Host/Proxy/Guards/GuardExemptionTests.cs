@@ -1,7 +1,7 @@
 using HaActors.Config.Sites;
 using HaActors.Tests.Shared;
 
-namespace HaActors.Host.Tests.Proxy.Paths;
+namespace HaActors.Host.Tests.Proxy.Guards;
 
 /// <summary>Empty values in entries of <c>paths</c>.</summary>
 public sealed class GuardExemptionTests : SiteProxyTest

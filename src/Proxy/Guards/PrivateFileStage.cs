@@ -4,7 +4,7 @@ using HaActors.Proxy.Core;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Rules;
 
-namespace HaActors.Proxy.Stages;
+namespace HaActors.Proxy.Guards;
 
 /// <summary>Keeps the files behind a login out of shared caches, such as a CDN. Their lifetime in a browser stays.</summary>
 internal sealed class PrivateFileStage(EventLoop loop) : RequestStage("private-files")

@@ -6,7 +6,7 @@ using HaActors.Proxy.Backends;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Rules;
 
-namespace HaActors.Proxy.Stages;
+namespace HaActors.Proxy.Guards;
 
 /// <summary>
 /// The exchange with the service of a forward-auth rule. The service receives the client's headers without a body, and X-Forwarded headers

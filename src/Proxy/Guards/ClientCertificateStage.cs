@@ -1,7 +1,7 @@
 using HaActors.Proxy.Matching;
 using HaActors.Proxy.Pipeline;
 
-namespace HaActors.Proxy.Stages;
+namespace HaActors.Proxy.Guards;
 
 /// <summary>
 /// Checks that the handshake satisfies the client authentication policy of the request's host. The Host header can differ from the TLS

@@ -3,7 +3,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 using HaActors.Tests.Shared;
 
-namespace HaActors.Host.Tests.Proxy.Paths;
+namespace HaActors.Host.Tests.Proxy.Guards;
 
 /// <summary>The rule by which the entries of <c>paths</c> merge.</summary>
 public sealed class PathRuleTests : SiteProxyTest

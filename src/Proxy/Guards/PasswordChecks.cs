@@ -6,7 +6,7 @@ using HaActors.Proxy.Core;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Rules;
 
-namespace HaActors.Proxy.Stages;
+namespace HaActors.Proxy.Guards;
 
 /// <summary>
 /// Basic authentication on one loop. Credentials that are not known yet are verified on another thread, and simultaneous requests with the

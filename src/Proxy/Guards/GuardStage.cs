@@ -5,7 +5,7 @@ using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Rules;
 
-namespace HaActors.Proxy.Stages;
+namespace HaActors.Proxy.Guards;
 
 /// <summary>
 /// Runs the guards of a site with paths, each from the entry that sets it; see <see cref="LoopSite.Select"/>. Outside the sites, runs those

@@ -1,7 +1,7 @@
 using HaActors.Net.Model;
 using HaActors.Proxy.Backends;
 
-namespace HaActors.Host.Tests.Proxy.Paths;
+namespace HaActors.Host.Tests.Proxy.Guards;
 
 /// <summary>A reload releases the rules of paths. If it ever did so too early, their requests must fail closed.</summary>
 public sealed class UnloadedGuardTests : SiteProxyTest

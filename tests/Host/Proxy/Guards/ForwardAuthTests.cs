@@ -4,7 +4,7 @@ using HaActors.Tests.Shared;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 
-namespace HaActors.Host.Tests.Proxy;
+namespace HaActors.Host.Tests.Proxy.Guards;
 
 public sealed class ForwardAuthTests : ConfiguredProxyTest
 {

@@ -8,7 +8,7 @@ using HaActors.Proxy.Matching;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Rules;
 
-namespace HaActors.Proxy.Stages;
+namespace HaActors.Proxy.Guards;
 
 /// <summary>
 /// Applies the guards and limits of the names that a request's resource turns out to have: its path after all rewrites, and the

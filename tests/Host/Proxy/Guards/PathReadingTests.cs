@@ -1,4 +1,4 @@
-namespace HaActors.Host.Tests.Proxy.Paths;
+namespace HaActors.Host.Tests.Proxy.Guards;
 
 /// <summary>Guards cover the resource under each of its names, and leave other resources and the path itself alone.</summary>
 public sealed class PathReadingTests : SiteProxyTest

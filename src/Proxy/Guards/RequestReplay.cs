@@ -4,7 +4,7 @@ using HaActors.Proxy.Core;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Rules;
 
-namespace HaActors.Proxy.Stages;
+namespace HaActors.Proxy.Guards;
 
 /// <summary>
 /// Runs the rules again on a copy of a request as it was received, perhaps with another path. The rules keep their order, and edit only

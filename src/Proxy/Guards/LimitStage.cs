@@ -3,7 +3,7 @@ using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Rules;
 
-namespace HaActors.Proxy.Stages;
+namespace HaActors.Proxy.Guards;
 
 /// <summary>Counts the request against the frontend's limits, and rejects a client that exceeds one.</summary>
 internal sealed class LimitStage() : RequestStage("limits")
