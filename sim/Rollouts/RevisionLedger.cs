@@ -1,4 +1,4 @@
-using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Rollout;
 using HaActors.Net.Status;
 
 namespace HaActors.Sim.Rollouts;

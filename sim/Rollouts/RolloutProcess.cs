@@ -1,8 +1,8 @@
 using HaActors.Actors.Messages;
 using HaActors.Config;
-using HaActors.Host.Admin.Commands;
-using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
+using HaActors.Host.Rollout;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
 using HaActors.Sim.Time;

@@ -1,7 +1,7 @@
 using HaActors.Config;
-using HaActors.Host.Admin.Commands;
-using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
+using HaActors.Host.Rollout;
 using HaActors.Lab.Explore;
 using HaActors.Sim.Time;
 

@@ -3,10 +3,10 @@ using HaActors.Actors.Admin;
 using HaActors.Actors.Intent;
 using HaActors.Config;
 using HaActors.Host.Admin.Api;
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Admin.StatsSocket;
 using HaActors.Host.Admin.Web;
+using HaActors.Host.Commands;
 using HaActors.Net.Certificates;
 using Microsoft.Extensions.Logging;
 

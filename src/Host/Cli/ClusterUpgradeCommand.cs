@@ -1,5 +1,5 @@
-using HaActors.Host.Admin.Commands;
-using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Commands;
+using HaActors.Host.Rollout;
 using HaActors.Host.Upgrade;
 using HaActors.PbmProtocol;
 

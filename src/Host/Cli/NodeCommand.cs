@@ -1,6 +1,6 @@
 using HaActors.Config;
 using HaActors.Config.Values;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 using HaActors.Host.Common;
 using HaActors.Host.Lifecycle;
 using HaActors.Host.Logging;

@@ -5,11 +5,11 @@ using HaActors.Actors;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Config;
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Admin.Petabridge;
-using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Commands;
 using HaActors.Host.Peers;
+using HaActors.Host.Rollout;
 using HaActors.Net.Model;
 
 namespace HaActors.Host.Lifecycle;

@@ -4,9 +4,9 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Serialization;
 using HaActors.Config;
 using HaActors.Config.Credentials;
-using HaActors.Host.Admin.Rollout;
 using HaActors.Host.Peers;
 using HaActors.Host.Revisions;
+using HaActors.Host.Rollout;
 
 namespace HaActors.Host.Lifecycle;
 

@@ -1,5 +1,5 @@
 using HaActors.Config;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 using HaActors.Host.Lists;
 using HaActors.Host.Revisions;
 using HaActors.Host.Worker;

@@ -1,10 +1,10 @@
 using System.Net;
 using HaActors.Config;
 using HaActors.Config.Values;
-using HaActors.Host.Admin.Commands;
-using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Commands;
 using HaActors.Host.Peers;
 using HaActors.Host.Revisions;
+using HaActors.Host.Rollout;
 using HaActors.Net.Status;
 
 namespace HaActors.Host.Lifecycle;

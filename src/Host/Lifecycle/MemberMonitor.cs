@@ -1,8 +1,8 @@
 using HaActors.Actors;
 using HaActors.Actors.Model;
 using HaActors.Config;
-using HaActors.Host.Admin.Commands;
-using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Commands;
+using HaActors.Host.Rollout;
 using HaActors.Host.State;
 using HaActors.Net.Status;
 using Microsoft.Extensions.Logging;

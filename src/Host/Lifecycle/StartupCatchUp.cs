@@ -1,6 +1,6 @@
 using HaActors.Config;
-using HaActors.Host.Admin.Rollout;
 using HaActors.Host.Revisions;
+using HaActors.Host.Rollout;
 using HaActors.Host.State;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,5 @@
 using HaActors.Host.Admin;
-using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Rollout;
 using HaActors.Host.Upgrade;
 using Microsoft.Extensions.Logging;
 

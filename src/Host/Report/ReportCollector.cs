@@ -3,9 +3,9 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using HaActors.Config;
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Backup;
+using HaActors.Host.Commands;
 using HaActors.Host.Common;
 
 namespace HaActors.Host.Report;

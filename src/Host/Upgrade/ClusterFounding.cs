@@ -1,6 +1,6 @@
 using HaActors.Config;
 using HaActors.Config.Syntax;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 
 namespace HaActors.Host.Upgrade;
 

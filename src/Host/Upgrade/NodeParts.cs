@@ -1,5 +1,5 @@
 using HaActors.Actors;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 using HaActors.Host.State;
 using HaActors.Host.Worker;
 using HaActors.Net.Deferred;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using HaActors.Actors;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 using HaActors.Net.Deferred;
 using static HaActors.Actors.Messages.GuardianMessages;
 

@@ -1,7 +1,7 @@
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
-using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
+using HaActors.Host.Rollout;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Upgrade;

@@ -6,7 +6,7 @@ using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
 using HaActors.Config;
 using HaActors.Config.Values;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 using HaActors.Host.Lifecycle;
 using HaActors.Host.State;
 using HaActors.Net.Health.Schedule;

@@ -2,8 +2,9 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Maintenance;
+using HaActors.Host.Commands;
+using HaActors.Host.Tests.Commands;
 using HaActors.Net.Health;
 
 namespace HaActors.Host.Tests.Admin;

@@ -3,7 +3,7 @@ using HaActors.Host.Backup;
 using HaActors.Host.Cli;
 using HaActors.Host.Common;
 using HaActors.Host.State;
-using HaActors.Host.Tests.Admin.Rollout;
+using HaActors.Host.Tests.Rollout;
 using HaActors.Net.Status;
 using HaActors.Tests.Shared;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,7 +1,7 @@
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Cli;
 using HaActors.Host.Cli.Remote;
+using HaActors.Host.Commands;
 using HaActors.Host.Tests.Admin.Management;
 using HaActors.Pbm;
 

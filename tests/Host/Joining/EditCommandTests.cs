@@ -1,5 +1,5 @@
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Cli.Joining;
+using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
 using HaActors.Net.Native;
 using HaActors.PbmProtocol;

@@ -1,10 +1,10 @@
 using System.Net;
 using HaActors.Config.Credentials;
-using HaActors.Host.Admin.Rollout;
 using HaActors.Host.Cli.Joining;
 using HaActors.Host.Joining;
+using HaActors.Host.Rollout;
 using HaActors.Host.State;
-using HaActors.Host.Tests.Admin.Rollout;
+using HaActors.Host.Tests.Rollout;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Joining;

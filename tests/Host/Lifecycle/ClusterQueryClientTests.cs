@@ -5,10 +5,10 @@ using Akka.Cluster;
 using HaActors.Actors.Messages;
 using HaActors.Config;
 using HaActors.Config.Credentials;
-using HaActors.Host.Admin.Rollout;
 using HaActors.Host.Lifecycle;
 using HaActors.Host.Peers;
 using HaActors.Host.Revisions;
+using HaActors.Host.Rollout;
 using HaActors.Tests.Shared;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using HaActors.Actors;
 using HaActors.Actors.Cluster;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 using HaActors.Host.Upgrade;
 using HaActors.Net.Health.Schedule;
 using HaActors.Tests.Fakes;

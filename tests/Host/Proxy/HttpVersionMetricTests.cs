@@ -1,4 +1,4 @@
-using HaActors.Host.Admin.Commands.Metrics;
+using HaActors.Host.Commands.Metrics;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Proxy;

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using HaActors.Actors.Messages;
 using HaActors.Config;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 using HaActors.Proxy;
 using HaActors.Tests.Shared;
 

@@ -7,7 +7,7 @@ using HaActors.Config.Values;
 using HaActors.Host.Backup;
 using HaActors.Host.Revisions;
 using HaActors.Host.State;
-using HaActors.Host.Tests.Admin.Rollout;
+using HaActors.Host.Tests.Rollout;
 using HaActors.Net.Status;
 using HaActors.Tests.Shared;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,8 +1,8 @@
 using System.Net;
 using HaActors.Actors.Model;
 using HaActors.Config;
-using HaActors.Host.Admin.Rollout;
 using HaActors.Host.Revisions;
+using HaActors.Host.Rollout;
 using HaActors.Host.State;
 using HaActors.Net.Status;
 using HaActors.Tests.Shared;

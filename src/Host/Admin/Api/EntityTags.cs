@@ -3,8 +3,8 @@ using System.Security.Cryptography;
 using System.Text;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
+using HaActors.Host.Commands;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 

@@ -1,6 +1,6 @@
 using HaActors.Actors.Messages;
 using HaActors.Config.Values;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.PbmProtocol;

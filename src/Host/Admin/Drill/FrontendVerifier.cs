@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using HaActors.Actors.Messages;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 using HaActors.Net.Model.Vips;
 
 namespace HaActors.Host.Admin.Drill;

@@ -1,4 +1,4 @@
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 using HaActors.PbmProtocol;
 
 namespace HaActors.Host.Admin.Maintenance;

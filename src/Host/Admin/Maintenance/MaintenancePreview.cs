@@ -3,7 +3,7 @@ using HaActors.Actors.Common;
 using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 

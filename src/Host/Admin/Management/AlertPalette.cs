@@ -1,6 +1,6 @@
 using HaActors.Actors.Model.Alerts;
 using HaActors.Config;
-using HaActors.Host.Admin.Alerts;
+using HaActors.Host.Alerts;
 using static HaActors.Host.Admin.Management.Argument;
 
 namespace HaActors.Host.Admin.Management;

@@ -1,6 +1,6 @@
 using HaActors.Actors.Messages;
 using HaActors.Config;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 using static HaActors.Host.Admin.Management.Argument;
 
 namespace HaActors.Host.Admin.Management;

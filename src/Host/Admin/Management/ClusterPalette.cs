@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using HaActors.Config;
 using HaActors.Config.Values;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 using HaActors.Host.Joining;
 using HaActors.Host.Peers;
 using HaActors.Host.Revisions;

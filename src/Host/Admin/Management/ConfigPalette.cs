@@ -3,9 +3,9 @@ using HaActors.Actors.Messages;
 using HaActors.Config;
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
-using HaActors.Host.Admin.Commands;
-using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
+using HaActors.Host.Rollout;
 using static HaActors.Host.Admin.Management.Argument;
 
 namespace HaActors.Host.Admin.Management;

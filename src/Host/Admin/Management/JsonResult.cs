@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Serialization;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 
 namespace HaActors.Host.Admin.Management;
 

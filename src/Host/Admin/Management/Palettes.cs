@@ -1,10 +1,10 @@
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Config;
-using HaActors.Host.Admin.Commands;
-using HaActors.Host.Admin.Commands.Metrics;
 using HaActors.Host.Admin.Details;
 using HaActors.Host.Admin.Drill;
+using HaActors.Host.Commands;
+using HaActors.Host.Commands.Metrics;
 using static HaActors.Actors.Messages.AdminMessages;
 using static HaActors.Host.Admin.Management.Argument;
 

@@ -1,10 +1,10 @@
 using Akka.Actor;
 using HaActors.Actors.Alerts;
 using HaActors.Config;
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Maintenance;
-using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Commands;
 using HaActors.Host.Joining;
+using HaActors.Host.Rollout;
 using HaActors.PbmProtocol;
 
 namespace HaActors.Host.Admin.Management;

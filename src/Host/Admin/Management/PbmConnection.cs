@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using System.Threading.Channels;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 using HaActors.PbmProtocol;
 
 namespace HaActors.Host.Admin.Management;

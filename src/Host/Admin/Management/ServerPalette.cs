@@ -1,7 +1,7 @@
 using HaActors.Config;
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Details;
 using HaActors.Host.Admin.Maintenance;
+using HaActors.Host.Commands;
 using static HaActors.Host.Admin.Management.Argument;
 
 namespace HaActors.Host.Admin.Management;

@@ -1,7 +1,7 @@
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Config;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 using HaActors.Net.Common;
 using HaActors.PbmProtocol;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using HaActors.Actors.Admin.Haproxy;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 
 namespace HaActors.Host.Admin.StatsSocket;
 

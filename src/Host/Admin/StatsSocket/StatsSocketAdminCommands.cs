@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using HaActors.Actors.Admin.Haproxy;
 using HaActors.Actors.Messages;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using HaActors.Config;
 using HaActors.Config.Values;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 
 namespace HaActors.Host.Admin.StatsSocket;
 

@@ -2,8 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using HaActors.Actors.Admin;
 using HaActors.Config;
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
+using HaActors.Host.Commands;
 
 namespace HaActors.Host.Admin.StatsSocket;
 

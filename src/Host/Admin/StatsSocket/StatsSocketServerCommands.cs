@@ -1,5 +1,5 @@
 using System.Net;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 

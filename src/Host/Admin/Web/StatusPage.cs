@@ -1,5 +1,5 @@
 using System.Text.Encodings.Web;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 using HaActors.Net.Traffic;
 
 namespace HaActors.Host.Admin.Web;

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
+using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
 using HaActors.PbmProtocol;
 

@@ -6,8 +6,8 @@ using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Config;
 using HaActors.Host.Admin;
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
+using HaActors.Host.Commands;
 using HaActors.Tests.Shared;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -2,9 +2,10 @@ using Akka.Actor;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Config;
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
+using HaActors.Host.Commands;
 using HaActors.Host.Tests.Admin.Web.Live;
+using HaActors.Host.Tests.Commands;
 
 namespace HaActors.Host.Tests.Admin.Management;
 

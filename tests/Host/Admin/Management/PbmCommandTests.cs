@@ -1,6 +1,6 @@
 using HaActors.Config;
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
+using HaActors.Host.Commands;
 using HaActors.Pbm;
 using HaActors.PbmProtocol.Client;
 using HaActors.Tests.Shared;

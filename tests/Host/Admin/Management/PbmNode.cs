@@ -3,8 +3,9 @@ using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
 using HaActors.Config;
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
+using HaActors.Host.Commands;
+using HaActors.Host.Tests.Commands;
 using HaActors.Pbm;
 using HaActors.Tests.Shared;
 

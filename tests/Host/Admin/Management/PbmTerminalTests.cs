@@ -1,6 +1,6 @@
 using System.Reflection;
 using HaActors.Actors.Messages;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 using HaActors.Net.Common;
 using HaActors.PbmProtocol;
 using HaActors.PbmProtocol.Terminal;

@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
-using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
-using HaActors.Host.Tests.Admin.Rollout;
+using HaActors.Host.Rollout;
+using HaActors.Host.Tests.Rollout;
 
 namespace HaActors.Host.Tests.Admin.Management;
 

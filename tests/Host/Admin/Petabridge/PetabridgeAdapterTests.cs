@@ -3,10 +3,11 @@ using System.Reflection.PortableExecutable;
 using Akka.Actor;
 using Akka.Configuration;
 using HaActors.Config;
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Admin.Petabridge;
+using HaActors.Host.Commands;
 using HaActors.Host.Tests.Admin.Management;
+using HaActors.Host.Tests.Commands;
 using HaActors.Net.Common;
 using HaActors.Tests.Shared;
 

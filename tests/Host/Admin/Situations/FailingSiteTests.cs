@@ -1,5 +1,5 @@
 using HaActors.Actors.Model;
-using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Rollout;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
 using static HaActors.Actors.Findings.StatusLevel;

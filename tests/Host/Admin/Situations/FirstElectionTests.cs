@@ -2,7 +2,7 @@ using HaActors.Actors.Alerts;
 using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model.Alerts;
-using HaActors.Host.Admin.Alerts;
+using HaActors.Host.Alerts;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Host.Tests.Admin.Situations;

@@ -1,4 +1,4 @@
-using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Rollout;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Tests.Shared;
 using static HaActors.Actors.Findings.StatusLevel;

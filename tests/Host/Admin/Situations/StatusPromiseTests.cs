@@ -1,5 +1,5 @@
 using HaActors.Actors.Model.Alerts;
-using HaActors.Host.Admin.Alerts;
+using HaActors.Host.Alerts;
 
 namespace HaActors.Host.Tests.Admin.Situations;
 

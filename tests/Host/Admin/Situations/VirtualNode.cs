@@ -1,7 +1,7 @@
 using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model.Alerts;
-using HaActors.Host.Admin.Alerts;
+using HaActors.Host.Alerts;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;

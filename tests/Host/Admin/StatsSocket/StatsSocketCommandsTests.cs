@@ -1,7 +1,7 @@
 using HaActors.Actors.Messages;
 using HaActors.Config;
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.StatsSocket;
+using HaActors.Host.Commands;
 using HaActors.Host.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;

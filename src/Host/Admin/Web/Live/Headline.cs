@@ -1,8 +1,8 @@
 using HaActors.Actors.Common;
 using HaActors.Actors.Findings;
 using HaActors.Actors.Model;
-using HaActors.Host.Admin.Alerts;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Alerts;
+using HaActors.Host.Commands;
 using HaActors.Net.Status;
 
 namespace HaActors.Host.Admin.Web.Live;

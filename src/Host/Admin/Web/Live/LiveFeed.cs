@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 
 namespace HaActors.Host.Admin.Web.Live;
 

@@ -4,7 +4,7 @@ using System.Text.Json;
 using Akka.Actor;
 using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 
 namespace HaActors.Host.Admin.Web.Live;
 

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using HaActors.Actors.Admin;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 using Microsoft.AspNetCore.Http;
 
 namespace HaActors.Host.Admin.Web.Live;

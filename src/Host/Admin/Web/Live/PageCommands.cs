@@ -4,9 +4,9 @@ using HaActors.Actors.Admin;
 using HaActors.Actors.Alerts;
 using HaActors.Config;
 using HaActors.Host.Admin.Api;
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Maintenance;
 using HaActors.Host.Admin.Management;
+using HaActors.Host.Commands;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 

@@ -1,8 +1,8 @@
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model.Alerts;
-using HaActors.Host.Admin.Alerts;
-using HaActors.Host.Admin.Commands;
-using HaActors.Host.Admin.History;
+using HaActors.Host.Alerts;
+using HaActors.Host.Commands;
+using HaActors.Host.History;
 
 namespace HaActors.Host.Admin.Web.Live;
 

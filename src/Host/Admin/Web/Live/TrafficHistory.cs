@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Messages;
-using HaActors.Host.Admin.Commands;
+using HaActors.Host.Commands;
 
 namespace HaActors.Host.Admin.Web.Live;
 

@@ -2,7 +2,7 @@ using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Host.Admin.Web.Live;
-using HaActors.Host.Tests.Admin.Commands;
+using HaActors.Host.Tests.Commands;
 using HaActors.Net.Health;
 
 namespace HaActors.Host.Tests.Admin.Web.Live;

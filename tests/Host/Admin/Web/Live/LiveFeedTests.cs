@@ -1,7 +1,8 @@
 using System.Text.Json;
 using Akka.Actor;
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Web.Live;
+using HaActors.Host.Commands;
+using HaActors.Host.Tests.Commands;
 using HaActors.Tests.Fakes;
 using HaActors.Tests.Shared;
 

@@ -6,9 +6,10 @@ using Akka.Actor;
 using HaActors.Actors.Alerts;
 using HaActors.Actors.Messages;
 using HaActors.Config;
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Web;
 using HaActors.Host.Admin.Web.Live;
+using HaActors.Host.Commands;
+using HaActors.Host.Tests.Commands;
 
 namespace HaActors.Host.Tests.Admin.Web.Live;
 
