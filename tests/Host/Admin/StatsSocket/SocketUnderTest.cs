@@ -22,7 +22,8 @@ internal sealed class SocketUnderTest : IDisposable
 {
     private const string Text = TestConfig.Node + """
         ha.frontends { www { bind = "*:80", mode = http, backend = app }, raw { bind = "*:81", backend = app } }
-        ha.backends.app { check { type = tcp }, servers { s1 { address = "10.77.0.12:8080" }, s2 { address = "web.example:8080", weight = 50 } } }
+        ha.backends.app.check { type = tcp }
+        ha.backends.app.servers { s1 { address = "10.77.0.12:8080" }, s2 { address = "web.example:8080", weight = 50 } }
         """;
 
     private readonly ActorSystem _system = ActorSystem.Create("socket-test");

@@ -136,7 +136,9 @@ public sealed class StatsSocketCommandsTests : IDisposable
     {
         Assert.Contains("\nS.3.1.7.stot.1:MCP:u64:8\n", _node.Send("show stat -1 4 1 typed"));
         Assert.Contains(
-            """{"objType":"Server","proxyId":3,"id":1,"field":{"pos":7,"name":"stot"},"processNum":1,"tags":{"origin":"Metric","nature":"Counter","scope":"Process"},"value":{"type":"u64","value":8}}""",
+            """{"objType":"Server","proxyId":3,"id":1,"field":{"pos":7,"name":"stot"},"processNum":1,"tags":{"origin":"""
+                + "\"Metric\""
+                + ""","nature":"Counter","scope":"Process"},"value":{"type":"u64","value":8}}""",
             _node.Send("show stat json"));
         Assert.Contains("\n19.CumReq.1:MCP:u32:12\n", _node.Send("show info typed"));
     }
