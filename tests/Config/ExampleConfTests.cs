@@ -29,8 +29,14 @@ public sealed class ExampleConfTests
 
     [Fact]
     public void Examples_of_the_previous_release_still_start_a_node_that_has_run_with_them() => Assert.All(
-        Directory.GetFiles(Path.Combine(Folder(), "../tests/Config/Releases/0.12")).Where(file => !file.EndsWith("/cluster.conf")),
-        file => Assert.Empty(new HaConfigReader(TestConfig.Machine, "h1").WithUndecided().ReadFile(file, 1).Errors));
+        Directory.GetFiles(Path.Combine(Folder(), "../tests/Config/Releases/0.13")).Where(file => !file.EndsWith("/cluster.conf")),
+        file =>
+        {
+            var read = new HaConfigReader(TestConfig.Machine, "h1").WithUndecided().ReadFile(file, 1);
+            var steps = File.ReadAllText(Path.Combine(Folder(), "../CHANGELOG.md")).Split("\n## 0.13.0")[0];
+            Assert.Empty(read.Errors);
+            Assert.All(read.Undecided, setting => Assert.Matches($@"[`.]{setting.Path.Split('.')[^1]}[` ]", steps));
+        });
 
     [Fact]
     public void Two_node_example_also_loads_unchanged_on_the_second_machine()

@@ -16,7 +16,7 @@ public sealed class ReleasedDefaultsTests
     private const string Separator = " = ";
 
     [Theory]
-    [InlineData("0.12")]
+    [InlineData("0.13")]
     public void Default_changes_only_with_an_upgrade_step(string release)
     {
         var record = PathOf($"{release}.txt");

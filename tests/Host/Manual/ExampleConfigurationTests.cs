@@ -43,8 +43,14 @@ public sealed partial class ExampleConfigurationTests : IDisposable
 
     [Fact]
     public void Examples_of_the_previous_release_still_start_a_node_that_has_run_with_them() => Assert.All(
-        ManualPages.Blocks("tests/Host/Manual/Releases/0.12.md", "hocon"),
-        example => Assert.Empty(new HaConfigReader(Machine, "lb1").WithUndecided().ReadFile(WriteFiles(example), 1).Errors));
+        ManualPages.Blocks("tests/Host/Manual/Releases/0.13.md", "hocon"),
+        example =>
+        {
+            var read = new HaConfigReader(Machine, "lb1").WithUndecided().ReadFile(WriteFiles(example), 1);
+            var steps = ManualPages.Read("CHANGELOG.md").Split("\n## 0.13.0")[0];
+            Assert.Empty(read.Errors);
+            Assert.All(read.Undecided, setting => Assert.Matches($@"[`.]{setting.Path.Split('.')[^1]}[` ]", steps));
+        });
 
     [Theory]
     [InlineData("ha.frontends.www.max-conn = 5", "max-conn")]

@@ -23,6 +23,8 @@ namespace HaActors.Host.Tests.State;
 /// </summary>
 public sealed class ReleasedStateTests : IDisposable
 {
+    private const string Node = "ha.node { interface = eth0, address = 10.93.0.11, local-keys = [ha.frontends.local] }\n";
+
     private readonly TempFiles _files = new();
     private readonly NodeProblems _problems = new(TimeProvider.System);
     private readonly X509Certificate2 _certificate = TestCa.SelfSigned("shop.example", TimeSpan.FromDays(10));
@@ -49,6 +51,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.10")]
     [InlineData("0.11")]
     [InlineData("0.12")]
+    [InlineData("0.13")]
     public void Bans_are_kept(string release)
     {
         using var state = Open(release);
@@ -72,6 +75,8 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.10", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint")]
     [InlineData("0.11", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint")]
     [InlineData("0.12", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-hold held/a=held",
+        "server-state app/s1=maint", "server-state held/a=maint")]
+    [InlineData("0.13", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-hold held/a=held",
         "server-state app/s1=maint", "server-state held/a=maint")]
     public void Operator_commands_and_servers_are_kept(string release, params string[] commands)
     {
@@ -98,6 +103,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.10")]
     [InlineData("0.11")]
     [InlineData("0.12")]
+    [InlineData("0.13")]
     public void Acme_account_and_certificate_are_found_for_the_same_configuration(string release)
     {
         using var state = Open(release);
@@ -112,7 +118,7 @@ public sealed class ReleasedStateTests : IDisposable
 
         var certificate = table.Find<AcmeCertificate>(acme.Id)!;
         Assert.Equal(new(_certificate.ExportCertificatePem(), Key), certificate.Pem);
-        // The nodes of 0.4 to 0.12 were stopped before they had replaced the entry of their first order.
+        // The nodes of 0.4 and later were stopped before they had replaced the entry of their first order.
         Assert.Equal(release is "0.2" or "0.3" ? certificate.Stamp : 0, table.Find<AcmeRenewal>(acme.Id)!.Replaces);
         Assert.Equal(Key, table.Find<AcmeAccount>(acme.AccountId)!.Key);
         Assert.Contains("/my-account/", table.Find<AcmeAccount>(acme.AccountId)!.Url);
@@ -130,11 +136,12 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.10", "a1723b7c8f8d", "470198366d97")]
     [InlineData("0.11", "565d09d77001", "213d4e23e167")]
     [InlineData("0.12", "1fb4eff5f7f7", "8fb372ac8a76")]
+    [InlineData("0.13", "cf37c8e5de63", "d2efe0055337")]
     public void Revisions_have_an_ancestry_and_load_with_their_files(string release, string first, string second)
     {
         using var state = Open(release);
         _files.Write("cluster.key", ClusterKey.GenerateFileText());
-        var own = _files.Write("node.conf", "ha { node { interface = eth0, address = 10.93.0.11 }, admin.apply.enabled = on }");
+        var own = _files.Write("node.conf", $"{Node}ha.admin.apply.enabled = on");
         using var loader = NodeLoader.CreateReadOnly(own, _files.Folder);
 
         var read = loader.Load(new HaConfigReader(Interfaces.None, "h1"));
@@ -159,6 +166,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.10")]
     [InlineData("0.11")]
     [InlineData("0.12")]
+    [InlineData("0.13")]
     public void Members_are_kept(string release)
     {
         using var state = Open(release);
@@ -178,12 +186,14 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.10")]
     [InlineData("0.11")]
     [InlineData("0.12")]
+    [InlineData("0.13")]
     public void Stale_primaries_are_kept(string release)
     {
         using var state = Open(release);
 
-        var stale = Assert.Single(new StalePrimaryFormat().Decode(File.ReadAllBytes($"{_files.Folder}/primaries.json")));
+        var stored = new StalePrimaryFormat().Decode(File.ReadAllBytes($"{_files.Folder}/primaries.json"));
 
+        var stale = Assert.Single(stored, entry => !entry.IsContender);
         Assert.Equal(("db", "10_93_0_21_6379", "10_93_0_22_6379"), (stale.Backend, stale.Server, stale.Successor));
     }
 
@@ -195,6 +205,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.10")]
     [InlineData("0.11")]
     [InlineData("0.12")]
+    [InlineData("0.13")]
     public void Served_VIPs_are_kept(string release)
     {
         using var state = Open(release);
@@ -212,6 +223,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.10", 6)]
     [InlineData("0.11", 6)]
     [InlineData("0.12", 10)]
+    [InlineData("0.13", 14)]
     public void Alerts_are_kept_with_their_deliveries_and_silences(string release, int delivered)
     {
         using var state = Open(release);
@@ -232,6 +244,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.10", "5624e14a2391")]
     [InlineData("0.11", "5624e14a2391")]
     [InlineData("0.12", "5624e14a2391")]
+    [InlineData("0.13", "5624e14a2391")]
     public void Root_fingerprint_is_kept(string release, string fingerprint)
     {
         using var state = Open(release);
@@ -248,11 +261,12 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.10")]
     [InlineData("0.11")]
     [InlineData("0.12")]
+    [InlineData("0.13")]
     public void Node_keeps_its_name_and_the_versions_of_its_files(string release)
     {
         using var state = Open(release);
         _files.Write("cluster.key", ClusterKey.GenerateFileText());
-        var own = _files.Write("node.conf", "ha.node { interface = eth0, address = 10.93.0.11 }");
+        var own = _files.Write("node.conf", Node);
         using var loader = NodeLoader.CreateReadOnly(own, _files.Folder);
 
         var read = loader.Load(new HaConfigReader(Interfaces.None, "renamed"));
@@ -269,6 +283,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.10", 1_799_036_804_884, "2 Catalog", "2 Run", "2 Warning", "5 Outage", "4 Edit", "1 Silence")]
     [InlineData("0.11", 1_799_075_951_832, "2 Catalog", "2 Run", "4 Edit", "1 Silence", "2 Warning", "5 Outage")]
     [InlineData("0.12", 1_799_144_048_548, "2 Catalog", "2 Run", "3 Edit", "4 Warning", "1 Silence", "7 Outage")]
+    [InlineData("0.13", 1_799_489_965_638, "2 Catalog", "2 Run", "3 Edit", "6 Warning", "1 Silence", "11 Outage")]
     public void Incidents_are_kept_with_their_kinds_and_sites(string release, long start, params string[] kinds)
     {
         using var state = Open(release);
@@ -287,6 +302,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.10")]
     [InlineData("0.11")]
     [InlineData("0.12")]
+    [InlineData("0.13")]
     public void Original_content_of_an_allow_list_is_kept(string release)
     {
         using var state = Open(release);
@@ -296,17 +312,18 @@ public sealed class ReleasedStateTests : IDisposable
     }
 
     [Theory]
-    [InlineData("0.8")]
-    [InlineData("0.9")]
-    [InlineData("0.10")]
-    [InlineData("0.11")]
-    [InlineData("0.12")]
-    public void Revision_at_which_an_allow_list_was_seen_is_kept(string release)
+    [InlineData("0.8", 1)]
+    [InlineData("0.9", 1)]
+    [InlineData("0.10", 1)]
+    [InlineData("0.11", 1)]
+    [InlineData("0.12", 1)]
+    [InlineData("0.13", 2)]
+    public void Revision_at_which_an_allow_list_was_seen_is_kept(string release, int revision)
     {
         using var state = Open(release);
         using var store = new RevisionStore($"{_files.Folder}/config-ha", write: null);
 
-        Assert.Equal($"{store.SeenFiles["/srv/admins"]} 1", store.SeenRevisions["/srv/admins"]);
+        Assert.Equal($"{store.SeenFiles["/srv/admins"]} {revision}", store.SeenRevisions["/srv/admins"]);
     }
 
     [Theory]
@@ -326,6 +343,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.10")]
     [InlineData("0.11")]
     [InlineData("0.12")]
+    [InlineData("0.13")]
     public void Delivery_to_a_named_target_is_kept(string release)
     {
         using var state = Open(release);
@@ -338,6 +356,7 @@ public sealed class ReleasedStateTests : IDisposable
 
     [Theory]
     [InlineData("0.12")]
+    [InlineData("0.13")]
     public void Placement_of_mail_users_is_kept_with_its_rules(string release)
     {
         using var state = Open(release);
@@ -346,6 +365,60 @@ public sealed class ReleasedStateTests : IDisposable
 
         Assert.Equal(["10.93.0.21", "10.93.0.22"], stored.Placement!.Hosts.Select(host => host.Name));
         Assert.Equal(("example.com", "10.93.0.21"), (stored.Rules!.DefaultDomain, stored.Rules.DefaultServer));
+    }
+
+    [Theory]
+    [InlineData("0.13")]
+    public void Promoted_server_beside_a_healthy_primary_is_kept(string release)
+    {
+        using var state = Open(release);
+
+        var stored = new StalePrimaryFormat().Decode(File.ReadAllBytes($"{_files.Folder}/primaries.json"));
+
+        Assert.Equal("10_93_0_22_6380", Assert.Single(stored, entry => entry.IsContender).Server);
+    }
+
+    [Theory]
+    [InlineData("0.13")]
+    public void Variables_and_the_use_of_a_key_are_kept(string release)
+    {
+        using var state = Open(release);
+        using var store = new RevisionStore($"{_files.Folder}/config-ha", write: null);
+
+        Assert.Equal("production", store.ReadBundle(store.History.Head.Bundle)!.Variables!["STAGE"]);
+        Assert.Equal(["STAGE"], store.SeenVariables.Keys);
+        Assert.Equal("/srv/haactors", StoredState.ReadAuthentication(_files.Folder));
+        Assert.Empty(StoredState.FindUnreadableFiles(_files.Folder, "ha"));
+    }
+
+    [Theory]
+    [InlineData("0.13-without-revisions")]
+    public void Undecided_settings_and_a_placement_by_name_are_kept(string release)
+    {
+        using var state = Open(release);
+
+        var stored = StoredState.ReadMailboxes(_files.Folder)!;
+
+        Assert.Equal(["ha.sites.open.test.allow"], StoredState.ReadUndecided(_files.Folder));
+        Assert.Equal(["10.93.0.21", "10.93.0.22"], stored.Placement!.Hosts.Select(host => host.Name));
+        Assert.True(stored.Rules!.IgnoresDomain);
+    }
+
+    [Theory]
+    [InlineData("0.13")]
+    public void Copy_of_a_long_list_stands_in_for_its_emptied_file(string release)
+    {
+        using var state = Open(release);
+        var read = TestConfig.Text(TestConfig.Node) with
+        {
+            Written = [new("ha.clients.banned[0]", "/srv/blocked", "")],
+            Files = [("ha.clients.banned[0]", "/srv/blocked")],
+            EntryCounts = new Dictionary<string, int> { ["/srv/blocked"] = 0 },
+        };
+
+        var earlier = new AcceptedFiles(_files.Folder).FindEarlier(read);
+
+        Assert.Contains("198.51.100.12", File.ReadAllLines(Assert.Single(earlier!.Lists).Copy));
     }
 
     private StoredState Open(string release)

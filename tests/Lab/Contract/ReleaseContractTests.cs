@@ -16,10 +16,10 @@ namespace HaActors.Lab.Tests.Contract;
 /// </summary>
 public sealed class ReleaseContractTests
 {
-    private const string Release = "0.12";
+    private const string Release = "0.13";
 
-    /// <summary>Parts of the names that an upgrade step in CHANGELOG.md has ended.</summary>
-    private static readonly string[] Ended = ["haactors_counter_total", "ha.mailboxes.socketmap"];
+    /// <summary>Parts of the names that have ended. An entry counts only if CHANGELOG.md names it under a later release.</summary>
+    private static readonly string[] Ended = [];
 
     private static readonly string[] KindsOfARunningNode = ["route", "metric", "label", "json", "api", "generated"];
 
@@ -47,6 +47,7 @@ public sealed class ReleaseContractTests
     [InlineData("0.10")]
     [InlineData("0.11")]
     [InlineData("0.12")]
+    [InlineData("0.13")]
     [Trait("Tier", "Gate")]
     public void Backup_of_a_release_is_restored_with_its_revision(string release)
     {
@@ -131,8 +132,12 @@ public sealed class ReleaseContractTests
 
     private static string KindOf(string line) => line.Split(' ')[0];
 
-    private static string[] ReadContract(string release) =>
-        [.. File.ReadAllLines(PathOf($"release-{release}.txt")).Where(line => !Ended.Any(line.Contains))];
+    private static string[] ReadContract(string release)
+    {
+        var steps = File.ReadAllText(PathOf("../../../CHANGELOG.md")).Split($"\n## {release}.0")[0];
+        var ended = Array.FindAll(Ended, steps.Contains);
+        return [.. File.ReadAllLines(PathOf($"release-{release}.txt")).Where(line => !ended.Any(line.Contains))];
+    }
 
     private static string PathOf(string file, [CallerFilePath] string here = "") => Path.Combine(Path.GetDirectoryName(here)!, file);
 }
