@@ -1,3 +1,5 @@
+using HaActors.Net.Model;
+
 namespace HaActors.Config;
 
 /// <summary>
@@ -80,8 +82,8 @@ internal static class ConfigSchema
 
     /// <summary>True if the key decides which clients or requests are admitted.</summary>
     public static bool ControlsAccess(string[] path) => path is not ["ha", "vips", ..]
-        && path is ["ha", "clients" or "userlists", ..] or [.., "acls", _] or [.., "limits", _, _] or [.., "rate-limit"]
-            or [.., "rules" or "connection-rules" or "allow" or "deny" or "password-file" or "forward-auth"];
+        && (path is ["ha", "clients" or "userlists", ..] or [.., "acls", _] or [.., "limits", _, _] or [.., "connection-rules"]
+            || SiteKeys.Find(path[^1])?.Has(KeyTraits.Access) == true);
 
     /// <summary>Returns the kind of the entry that has exactly this path, or null.</summary>
     public static EntryKind? KindOf(string[] path) =>
@@ -97,7 +99,8 @@ internal static class ConfigSchema
     {
         [_, "admin", ..] => false,
         [.., "bind" or "addresses" or "users" or "names" or "name-servers" or "servers"] or [.., "acls", _] => true,
-        ["ha", "sites", _, .., "to" or "php" or "fastcgi" or "php-scripts" or "link-targets" or "unhide" or "backup" or "aliases"] => true,
+        ["ha", "sites", _, .., var key] =>
+            TypeOf(key) is KeyType.List or KeyType.Set && ReferenceConf.Tree.Find(["ha", "site-defaults", key]) is null,
         ["ha", "alerts", "targets", _, "mail" or "program" or "sites"] => true,
         ["ha", "vips", _, "routes" or "rules"] => true,
         ["ha", "services", _, "to" or "backup" or "listen" or "certificate"] => true,
@@ -105,10 +108,9 @@ internal static class ConfigSchema
     };
 
     /// <summary>True for a list in which an item means the same however often it occurs, unlike a rule or a program's argument.</summary>
-    public static bool IsSet(string key) => key is "bind" or "to" or "servers" or "allow" or "names" or "server-names" or "alpn"
-        or "deny" or "backup" or "forward-auth-headers" or "trusted-proxies" or "listen" or "php" or "link-targets" or "internal-names"
-        or "php-scripts" or "fastcgi" or "unhide"
-        or "certificate" or "certificates" or "ciphers" or "ciphersuites" or "groups" or "track" or "requires" or "eligible"
+    public static bool IsSet(string key) => TypeOf(key) == KeyType.Set
+        || key is "bind" or "servers" or "names" or "server-names" or "alpn" or "trusted-proxies" or "listen" or "internal-names"
+        or "certificates" or "ciphers" or "ciphersuites" or "groups" or "track" or "requires" or "eligible"
         or "unicast-peers" or "retry-on" or "algo" or "type" or "expect-rcode" or "capture-request-headers" or "capture-response-headers";
 
     /// <summary>True if the key holds a secret although its name does not indicate one.</summary>
@@ -118,11 +120,15 @@ internal static class ConfigSchema
         || Array.Exists(Entries, kind => kind.OnlyPublicKey is { } shown && path[^1] != shown && kind.DepthIn([.. path, ""]) > 0);
 
     /// <summary>True if the key is the name of a header that a site sets.</summary>
-    public static bool IsSiteHeader(string[] path) => path is ["ha", "sites" or "site-defaults", .., "headers" or "request-headers", _];
+    public static bool IsSiteHeader(string[] path) =>
+        path is ["ha", "sites" or "site-defaults", .., var key, _] && TypeOf(key) == KeyType.Headers;
 
     /// <summary>True if the key holds a request's path and query.</summary>
-    public static bool IsUri(string[] path) => path is [.., "uri"] or ["ha", "sites" or "site-defaults", .., "health" or "forward-auth"]
-        or ["ha", "sites" or "site-defaults", .., "monitor"] or ["ha", "services", _, "health"];
+    public static bool IsUri(string[] path) => path is [.., "uri"] or ["ha", "services", _, "health"]
+        || (path is ["ha", "sites" or "site-defaults", .., var key] && TypeOf(key) == KeyType.Url);
+
+    // Services and backends have some keys of sites too, with the same type.
+    private static KeyType? TypeOf(string key) => SiteKeys.Find(key)?.Type;
 
     private static KeyPattern[] Parse(string[] patterns) => [.. patterns.Select(pattern => new KeyPattern(pattern))];
 }

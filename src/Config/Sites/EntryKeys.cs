@@ -4,52 +4,28 @@ using HaActors.Net.Model;
 
 namespace HaActors.Config.Sites;
 
-/// <summary>Classifies the keys of a site and its paths by how they merge.</summary>
+/// <summary>Selects the keys that a site or path has written, by their rows in <see cref="SiteKeys"/>.</summary>
 internal static class EntryKeys
 {
-    private static readonly string[] SiteKeys =
-    [
-        "paths", "name", "aliases", "https", "http3", "certificate", "key", "acme", "backend-name", "frontend-name", .. MonitorReader.Keys,
-        "https-redirect",
-    ];
-
-    private static readonly string[] TargetKeys =
-        ["to", "to-nodes", "php", "fastcgi", "root", "redirect", "respond", "backup", "strip-prefix", "internal"];
-
-    private static readonly string[] AddingKeys = ["rules", "response-rules", "deny", "rate-limit"];
-
-    // The proxy takes these from the matching entries, so they need no backend.
-    private static readonly string[] RequestKeys =
-    [
-        .. AddingKeys, "headers", "request-headers", "allow", "password-file", "forward-auth", "forward-auth-headers",
-        "backend.max-body-size", "log", "rate-limit-counts",
-    ];
-
-    // These suit any server. The other keys of a backend, such as health, describe the servers or folder that they are written beside.
-    private static readonly string[] PortableKeys =
-    [
-        "cache", "timeout", "buffer-requests", "compress", "backend.cache", "backend.compression", "backend.timeout-server",
-        "backend.timeout-tunnel", "backend.buffer-requests", "backend.request-buffer-size", "buffer-responses", "backend.buffer-responses",
-        "backend.status-probe", "x-accel-buffering", "backend.x-accel-buffering", "waiting-room", "waiting-room-page",
-        "waiting-room-admit", "backend.failing-percent",
-        "server-error-pages", "backend.server-error-pages", "server-error-pages-for", "backend.server-error-pages-for",
-    ];
-
     public static ImmutableArray<EntryKey> List(ConfigObject block) =>
     [
         .. from name in ListNames(block)
-           where !IsAmong(name, SiteKeys)
+           where MergeOf(name) != KeyMerge.None
            select new EntryKey(name, ScopeOf(name, RouteReader.HasTarget(block))),
     ];
 
     /// <summary>Returns the keys that become settings of a backend.</summary>
     /// <param name="mergesCompression">False if <c>compress</c> can be left to the proxy.</param>
     public static ConfigObject SelectForBackend(ConfigObject block, bool mergesCompression) => Select(block, name =>
-        !IsAmong(name, [.. SiteKeys, .. TargetKeys, .. RequestKeys]) && (mergesCompression || name != "compress")
+        MergeOf(name) is KeyMerge.PerBackend or KeyMerge.PerTarget && (mergesCompression || name != "compress")
         && (name != "backend.acls" || (block.Find(["backend", "rules"]) ?? block.Find(["backend", "response-rules"])) is not null));
 
     /// <summary>Returns the keys that also apply to another target.</summary>
-    public static ConfigObject SelectPortable(ConfigObject block) => Select(block, PortableKeys.Contains);
+    public static ConfigObject SelectPortable(ConfigObject block) => Select(block, name => MergeOf(name) == KeyMerge.PerBackend);
+
+    /// <summary>True if a key of the entry makes it use its servers in its own way.</summary>
+    public static bool ChangesPool(ConfigObject block) =>
+        !Select(block, name => SiteKeys.Find(name)?.Has(KeyTraits.OwnPool) == true).Fields.IsEmpty;
 
     /// <param name="isKept">Gets a key of the block, or <c>backend.KEY</c>.</param>
     public static ConfigObject Select(ConfigObject block, Func<string, bool> isKept)
@@ -78,19 +54,19 @@ internal static class EntryKeys
 
     private static string Quote(string text) => $"{text.Length}:{text}";
 
-    private static KeyScope ScopeOf(string name, bool hasTarget) => name switch
+    // An unknown key is kept, so that the reader reports it.
+    private static KeyMerge MergeOf(string name) => SiteKeys.Find(name)?.Merge ?? KeyMerge.PerTarget;
+
+    private static KeyScope ScopeOf(string name, bool hasTarget) => MergeOf(name) switch
     {
-        _ when IsAmong(name, TargetKeys) => KeyScope.Target,
-        _ when IsAmong(name, AddingKeys) => KeyScope.AddsUp,
-        _ when hasTarget && !IsAmong(name, [.. RequestKeys, .. PortableKeys]) => KeyScope.TargetOption,
+        KeyMerge.Target => KeyScope.Target,
+        KeyMerge.AddsUp => KeyScope.AddsUp,
+        KeyMerge.PerTarget when hasTarget => KeyScope.TargetOption,
         _ => KeyScope.LastWins,
     };
 
-    private static bool IsAmong(string name, string[] keys) =>
-        keys.Any(key => name == key || name.StartsWith($"{key}.", StringComparison.Ordinal));
-
     private static IEnumerable<string> ListNames(ConfigObject block) => block.Fields.SelectMany(field =>
-        field.Value is ConfigObject { Fields.IsEmpty: false } inner && !IsAmong(field.Key, ["paths", "to", "php", "fastcgi", "respond"])
+        field.Value is ConfigObject { Fields.IsEmpty: false } inner && MergeOf(field.Key) is not (KeyMerge.None or KeyMerge.Target)
             ? ListNames(inner).Select(name => $"{field.Key}.{name}")
             : [field.Key]);
 }

@@ -8,22 +8,18 @@ internal static class InternalPaths
 {
     public const string Rule = "applies only to an entry of paths that has root as its only target, and is not a pattern";
 
-    /// <summary>The keys that select a file for a client.</summary>
-    public static readonly string[] FolderKeys = ["index", "fallback", "clean-urls", "not-found-page", "listing", "unhide"];
-
     /// <summary>With these, a client would tell Rack which file to name.</summary>
     public static readonly string[] ReservedHeaders = ["X-Accel-Mapping", "X-Sendfile-Type"];
 
-    private static readonly string[] AccessKeys = ["allow", "deny", "password-file", "forward-auth", "rate-limit", "rules"];
-
     public static void RejectUnusedKeys(ConfigObject entry, ConfigReadContext reading)
     {
-        foreach (var value in FolderKeys.Select(key => entry.Find(key)).OfType<ConfigValue>().Where(IsSet))
+        foreach (var value in ListSet(KeyTraits.SelectsFile))
             reading.Fail(value, "has no effect in an internal path, where the application names each file");
-        foreach (var value in AccessKeys.Select(key => entry.Find(key)).OfType<ConfigValue>().Where(IsSet))
+        foreach (var value in ListSet(KeyTraits.Access))
             reading.Fail(value, "has no effect in an internal path; write it for the application's URL");
 
-        static bool IsSet(ConfigValue value) => !RouteReader.IsEmpty(value) && value is not ConfigScalar { Text: "off" or "false" or "no" };
+        IEnumerable<ConfigValue> ListSet(KeyTraits trait) => SiteKeys.NamesWith(trait).Select(key => entry.Find(key)).OfType<ConfigValue>()
+            .Where(value => !RouteReader.IsEmpty(value) && value is not ConfigScalar { Text: "off" or "false" or "no" });
     }
 
     public static List<string> ListRoots(IEnumerable<BackendSettings> backends) =>

@@ -12,7 +12,7 @@ internal static partial class MonitorReader
     private const string UrlRule = "must be a path of this site, such as \"/\" or \"/health?full=1\", in at most 200 ASCII characters "
         + "without spaces, \"//\", \"/./\", \"/..\" or \"#\"; or empty";
 
-    public static readonly string[] Keys =
+    private static readonly string[] Keys =
         ["monitor", "monitor-interval", "monitor-timeout", "monitor-expect-status", "monitor-expect-string"];
 
     /// <summary>Returns null if the site has none. A default does not apply where the proxy itself responds to the URL.</summary>

@@ -15,49 +15,14 @@ internal sealed partial class RouteReader(
     private const string EmptyScriptsRule = "must not be empty in a path, because that lets every script run. "
         + "To run none, give the path only a root; to run all, write [\"/*.php\", \"/*\"]";
 
-    private const string NeedsServersRule = "needs the key \"to\", \"php\" or \"fastcgi\"; write it in the site or paths that have one";
+    private static readonly SiteKey[] Targets = [.. SiteKeys.All.Where(key => key.Target != RouteTarget.None)];
 
-    private static readonly Dictionary<string, RouteTarget> Targets = new()
-    {
-        ["to"] = RouteTarget.Servers,
-        ["to-nodes"] = RouteTarget.Servers,
-        ["php"] = RouteTarget.Servers,
-        ["fastcgi"] = RouteTarget.Servers,
-        ["root"] = RouteTarget.Folder,
-        ["redirect"] = RouteTarget.Redirect,
-        ["respond"] = RouteTarget.Response,
-    };
-
-    // The keys that apply to only one kind of target.
-    private static readonly (string Key, string Target)[] Options =
-    [
-        ("clean-urls", "root"), ("not-found-page", "root"),
-        ("health", "to"), ("sticky", "to"), ("cache", "to"), ("timeout", "to"), ("request-headers", "to"), ("index", "root"),
-        ("fallback", "root"), ("buffer-requests", "to"), ("link-targets", "root"), ("php-root", "php"), ("php-env", "php"),
-        ("php-scripts", "php"), ("buffer-responses", "to"), ("x-accel-buffering", "to"), ("fastcgi-env", "fastcgi"),
-        ("listing", "root"), ("unhide", "root"),
-        ("maxconn", "to"), ("waiting-room", "to"), ("waiting-room-page", "to"), ("waiting-room-admit", "to"), ("abandoned-requests", "to"),
-        ("session-cookie", "to"), (ServerErrorPageReader.PagesKey, "to"), (ServerErrorPageReader.ClientsKey, "to"),
-    ];
-
+    /// <summary>The guards that an empty value lifts.</summary>
     public static readonly (string[] Key, GuardKinds Kind)[] GuardKeys =
     [
-        (["deny"], GuardKinds.Deny), (["allow"], GuardKinds.Allow), (["password-file"], GuardKinds.Password),
-        (["forward-auth"], GuardKinds.Login), (["backend", "rules"], GuardKinds.BackendRules),
-    ];
-
-    private static readonly string[] PoolKeys =
-        ["to", "to-nodes", "php", "fastcgi", "health", "sticky", "session-cookie", "cache", "timeout", "maxconn"];
-
-    // The keys that a backend has under the same name.
-    private static readonly string[] CopiedKeys = ["buffer-requests", "buffer-responses", "x-accel-buffering", "abandoned-requests"];
-
-    // The keys of a backend that do not affect how its servers are used.
-    private static readonly string[] RequestKeys =
-    [
-        "rules", "response-rules", "acls", "max-body-size", "compression", "buffer-requests", "request-buffer-size", "buffer-responses",
-        "failing-percent",
-        "status-probe", "x-accel-buffering", "abandoned-requests", ServerErrorPageReader.PagesKey, ServerErrorPageReader.ClientsKey,
+        .. from key in SiteKeys.All.Concat(SiteKeys.OfBackend)
+           where key.Guard != GuardKinds.None && key.Target == RouteTarget.None
+           select (key.Name.Split('.'), key.Guard),
     ];
 
     public bool Responds => Target is not null || block.Find("rules") is not null;
@@ -94,7 +59,7 @@ internal sealed partial class RouteReader(
 
     private string? Target => TargetKey is "to-nodes" or "php" or "fastcgi" ? "to" : TargetKey;
 
-    private string? TargetKey => Targets.Keys.FirstOrDefault(key => Owner.Block.Find(key) is not null);
+    private string? TargetKey => Array.Find(Targets, key => Owner.Block.Find(key.Name) is not null)?.Name;
 
     /// <summary>True for <c>root</c> alone, and also beside <c>to</c>, where the servers get what the folder lacks.</summary>
     private bool HasFolder => Target is "to" or "root" && !RunsProgram && FolderOwner.Block.Find("root") is not null;
@@ -112,7 +77,7 @@ internal sealed partial class RouteReader(
 
     private bool IsPlainPath => path is { Text.Length: > 0, Pattern: null };
 
-    public static bool HasTarget(ConfigObject block) => Targets.Keys.Any(key => block.Find(key) is not null);
+    public static bool HasTarget(ConfigObject block) => Targets.Any(key => block.Find(key.Name) is not null);
 
     public RouteReader CreateChild(PathKey key, ConfigObject keys) => new(host, key, keys, section.DefaultsFor(keys), cookies, this);
 
@@ -125,14 +90,8 @@ internal sealed partial class RouteReader(
         };
 
     /// <summary>False for a key that needs another kind of target.</summary>
-    public bool Accepts(string key) => key switch
-    {
-        "fastcgi-env" => RunsProgram,
-        _ when IsInternal && InternalPaths.FolderKeys.Contains(key) => false,
-        "listing" => Target == "root",
-        "index" or "link-targets" or "clean-urls" or "unhide" when HasFolder => true,
-        _ => RunsPhp || Options.All(option => option.Key != key || option.Target == Target),
-    };
+    public bool Accepts(string name) =>
+        SiteKeys.Find(name) is not { } key || (HasTargetFor(key) && !(IsInternal && key.Has(KeyTraits.SelectsFile)));
 
     public SiteRoute Read(Section defaults, AccessReader access)
     {
@@ -144,18 +103,12 @@ internal sealed partial class RouteReader(
         var cache = InheritBlock("cache", defaults);
         if (Target == "to")
             AddServers(backend.Set("cache", ReferenceConf.IsDefault(cache) ? null : cache), overrides);
-        if (Target == "to")
-            AddErrorPages(backend, defaults);
+        foreach (var key in SiteKeys.All.Where(key => key.Has(KeyTraits.Copied) && Accepts(key.Name)))
+            backend.Set(key.Name, FindWritten(key, defaults));
         if (HasFolder)
-            backend.Set("root", section.Find("root")).Set("index", section.Find("index")).Set("link-targets", section.Find("link-targets"));
+            backend.Set("root", section.Find("root"));
         if (Target == "root")
             backend.Set("fallback", FindFallback(defaults));
-        if (HasFolder)
-            backend.Set("clean-urls", section.Find("clean-urls")).Set("unhide", section.Find("unhide"));
-        if (Accepts("listing"))
-            backend.Set("listing", section.Find("listing"));
-        if (Accepts("not-found-page"))
-            backend.Set("not-found-page", section.Find("not-found-page"));
         if (RunsPhp)
             AddPhp(backend, defaults);
         if (RunsProgram)
@@ -165,7 +118,7 @@ internal sealed partial class RouteReader(
         var rules = InheritList("rules", defaults).ToList();
         backend.SetList("rules", rules).SetList("response-rules", InheritList("response-rules", defaults));
         var passwordFile = section.GetScalar("password-file") is { Text.Length: > 0 } file ? file : null;
-        var settings = new RouteSettings(Target is null ? RouteTarget.None : Targets[Target])
+        var settings = new RouteSettings(Target is null ? RouteTarget.None : SiteKeys.Find(Target)!.Target)
         {
             Allowed = access.ReadNetworks(section, "allow"),
             Denied = ReadDenied(access),
@@ -204,8 +157,7 @@ internal sealed partial class RouteReader(
         return new SiteRoute(part, settings, SiteEntries.Customize(backend.Build(), overrides, defaults: null))
         {
             Parent = parent?.Name,
-            ChangesPool = PoolKeys.Any(key => block.Find(key) is not null)
-                || (block.Find("backend") is ConfigObject own && !own.Fields.All(field => RequestKeys.Contains(field.Key))),
+            ChangesPool = EntryKeys.ChangesPool(block),
             HasDefaultCodings = section.GetBool("compress") && overrides?.Find(["compression", "algo"]) is null,
             StickyCookie = Target == "to" && section.GetBool("sticky") ? StickyCookie : null,
             RateLimit = rate,
@@ -270,16 +222,42 @@ internal sealed partial class RouteReader(
             ? From(block).Set("backend", From(backend).Set("acls", acls)).Build()
             : block;
 
+    private bool HasTargetFor(SiteKey key) => key.Place switch
+    {
+        KeyPlace.WithServers => Target == "to",
+        KeyPlace.WithFolder => HasFolder || RunsPhp,
+        KeyPlace.WithFolderOrPhp => Target == "root" || RunsPhp,
+        KeyPlace.WithOnlyFolder => Target == "root",
+        KeyPlace.WithPhp => RunsPhp,
+        KeyPlace.WithFastCgi => RunsProgram,
+        _ => true,
+    };
+
+    private static string DescribePlace(KeyPlace place) => place switch
+    {
+        KeyPlace.WithServers => "needs the key \"to\", \"php\" or \"fastcgi\"; write it in the site or paths that have one",
+        KeyPlace.WithPhp => "needs the key \"php\" as the only target",
+        KeyPlace.WithFastCgi => "needs the key \"fastcgi\" as the only target",
+        _ => "needs the key \"root\" as the only target",
+    };
+
+    /// <summary>Returns null for a built-in default, so that the defaults of backends apply.</summary>
+    private ConfigValue? FindWritten(SiteKey key, Section defaults)
+    {
+        var value = key.Type == KeyType.Block ? InheritBlock(key.Name, defaults) : section.Find(key.Name);
+        return ReferenceConf.IsDefault(value) || value is ConfigObject { Fields.IsEmpty: true } ? null : value;
+    }
+
     private void RejectUnusedKeys()
     {
-        foreach (var key in Targets.Keys.Where(key => IsOwn(key) && key != TargetKey && !(key == "root" && HasFolder)))
+        foreach (var key in Targets.Select(key => key.Name).Where(key => IsOwn(key) && key != TargetKey && !(key == "root" && HasFolder)))
             section.Reading.Fail(block.Find(key)!, $"cannot be combined with {TargetKey}; move one into paths {{ \"/PATH\" {{ ... }} }}");
         if (IsOwn("internal") && !(IsPlainPath && Owner == this && Target == "root"))
             section.Reading.Fail(block.Find("internal")!, InternalPaths.Rule);
         else if (IsInternal && Role != PathRole.Merged)
             InternalPaths.RejectUnusedKeys(block, section.Reading);
-        foreach (var (key, target) in Options.Where(option => IsOwn(option.Key) && IsForOtherTarget(option.Key)))
-            section.Reading.Fail(block.Find(key)!, target == "to" ? NeedsServersRule : $"needs the key \"{target}\" as the only target");
+        foreach (var key in SiteKeys.All.Where(key => key.Place >= KeyPlace.WithServers && IsOwn(key.Name) && !HasTargetFor(key)))
+            section.Reading.Fail(block.Find(key.Name)!, DescribePlace(key.Place));
         if (IsOwn("backup") && (block.Find("to") ?? block.Find("to-nodes") ?? block.Find("php") ?? block.Find("fastcgi")) is null)
             section.Reading.Fail(block.Find("backup")!, "needs the key \"to\" beside it");
         if (IsOwn("strip-prefix") && (parent is null || Owner != this))
@@ -292,8 +270,6 @@ internal sealed partial class RouteReader(
             section.Reading.Fail(php, "needs root, the folder with the scripts");
         if (Role == PathRole.Addition && block.Find("php-scripts") is ConfigList { Items.IsEmpty: true } scripts)
             section.Reading.Fail(scripts, EmptyScriptsRule);
-
-        bool IsForOtherTarget(string key) => !Accepts(key) && !(IsInternal && InternalPaths.FolderKeys.Contains(key));
 
         bool IsOwn(string key) => section.Find(key) is not null && block.Find(key) is not null;
     }
@@ -309,8 +285,6 @@ internal sealed partial class RouteReader(
             backend.Set("timeout-server", section.Find("timeout"));
         if (!ReferenceConf.IsDefault(section.Find("maxconn")))
             backend.Set("server-defaults", new BlockBuilder(block).Set("maxconn", section.Find("maxconn")));
-        foreach (var key in CopiedKeys.Where(key => !ReferenceConf.IsDefault(section.Find(key))))
-            backend.Set(key, section.Find(key));
         var check = new BlockBuilder(block).Set("type", "tcp");
         if (section.GetScalar("health") is { Text.Length: > 0 } uri)
             check.Set("type", encrypts ? "https" : "http").Set("uri", uri).Set("host", CheckHost());
@@ -332,14 +306,6 @@ internal sealed partial class RouteReader(
         else
             backend.Set("stick", Derive(name, $"learn cook({name.Text})"));
         SharedSessions.WarnOfUnlikelyName(name, section.Reading);
-    }
-
-    private void AddErrorPages(BlockBuilder backend, Section defaults)
-    {
-        if (InheritBlock(ServerErrorPageReader.PagesKey, defaults) is { Fields.IsEmpty: false } pages)
-            backend.Set(ServerErrorPageReader.PagesKey, pages);
-        if (!ReferenceConf.IsDefault(section.Find(ServerErrorPageReader.ClientsKey)))
-            backend.Set(ServerErrorPageReader.ClientsKey, section.Find(ServerErrorPageReader.ClientsKey));
     }
 
     // PHP-FPM has few processes, so by default a slow upload occupies none.

@@ -7,23 +7,6 @@ namespace HaActors.Proxy.Stages;
 /// <summary>Describes for <c>lb route</c> which entry of a site supplies each key.</summary>
 internal static class KeySources
 {
-    private static readonly Dictionary<string, GuardKinds> Guards = new()
-    {
-        ["deny"] = GuardKinds.Deny,
-        ["allow"] = GuardKinds.Allow,
-        ["password-file"] = GuardKinds.Password,
-        ["forward-auth"] = GuardKinds.Login,
-        ["respond"] = GuardKinds.Response,
-        ["backend.rules"] = GuardKinds.BackendRules,
-    };
-
-    private static readonly string[] ServerKeys =
-    [
-        "health", "sticky", "cache", "timeout", "request-headers", "buffer-requests", "buffer-responses", "x-accel-buffering",
-        "maxconn", "waiting-room", "waiting-room-page", "waiting-room-admit", "abandoned-requests",
-        "session-cookie", "server-error-pages", "server-error-pages-for",
-    ];
-
     /// <summary>Adds a step for each entry that supplies a key, in the order in which the entries apply.</summary>
     public static void Describe(PathMatches matches, RouteTrace trace)
     {
@@ -43,7 +26,8 @@ internal static class KeySources
     /// <param name="decided">The keys that a later entry has supplied.</param>
     private static bool Applies(LoopPath entry, EntryKey key, PathMatches matches, HashSet<string> decided)
     {
-        if (Guards.TryGetValue(key.Name, out var kind))
+        var declared = SiteKeys.Find(key.Name);
+        if (declared is { Guard: var kind and not GuardKinds.None })
         {
             if ((entry.Settings.Guards & kind) != 0)
                 return matches.HasGuard(entry, kind);
@@ -51,7 +35,7 @@ internal static class KeySources
                 return decided.Add(key.Name);
         }
 
-        if (matches.Selected!.Rules is not { ReachesServers: true } && ServerKeys.Contains(key.Name.Split('.')[0]))
+        if (matches.Selected!.Rules is not { ReachesServers: true } && declared?.Place == KeyPlace.WithServers)
             return false;
         var target = matches.Entries.First(each => each.Settings.Role == PathRole.Target);
         return key.Scope switch
