@@ -113,8 +113,8 @@ internal sealed class ConfigReadContext
     {
         try
         {
-            var content = InputFile.ReadBytes(file, InputFile.MaxBytes);
-            RecordFingerprint(path, Convert.ToHexStringLower(SHA256.HashData(content)), file);
+            var content = ListSource.Of(file).ReadBytes();
+            RecordFingerprint(path, ListScope.Once(content, () => Convert.ToHexStringLower(SHA256.HashData(content))), file);
             if (!EntryCounts.ContainsKey(file))
                 EntryCounts[file] = CountEntries(content);
             if (content.Length == 0 && file != "/dev/null")

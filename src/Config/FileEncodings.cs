@@ -37,7 +37,7 @@ internal static partial class FileEncodings
     {
         try
         {
-            return FindInvalidLine(InputFile.ReadBytes(file, InputFile.MaxBytes), comments);
+            return ListScope.Once((file, comments), () => FindInvalidLine(ListSource.Of(file).ReadBytes(), comments));
         }
         catch (InputFileException)
         {

@@ -12,6 +12,7 @@ using HaActors.Config.Traffic;
 using HaActors.Config.Validation;
 using HaActors.Config.Values;
 using HaActors.Config.Vips;
+using HaActors.Net.Files;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 
@@ -229,6 +230,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 
     private ConfigResult Read(ConfigDocument own, ConfigOverlay? overlay, IEnumerable<ConfigError> repeated, int revision)
     {
+        using var lists = new ListScope();
         overlay = overlay is not null && ApplyReader.IsEnabledIn(own.Root) ? overlay : null;
         var effective = _earlier?.Relocate(own.Root) ?? own.Root;
         var (root, asWritten) = overlay is null

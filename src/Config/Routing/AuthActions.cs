@@ -31,7 +31,7 @@ internal static class AuthActions
         if (!PasswordHash.IsAvailable)
             throw new FormatException("basic-auth: libcrypt.so.1 is not installed");
         if (name.StartsWith('/'))
-            return new UserList(UserListReader.AddFile([], name, call.OnFile));
+            return UserListReader.ReadFile(name, call.OnFile);
         return call.UserLists.GetValueOrDefault(name) ?? throw new FormatException(
             $"{name}: must be a name in ha.userlists or the absolute path of a file{RuleErrors.SuggestKeyword(name, call.UserLists.Keys)}");
     }

@@ -230,11 +230,15 @@ internal static class ConditionTable
             throw new FormatException("the condition is empty; write one such as: path-beg /api/");
         if (words[0].StartsWith(FirstRequestPrefix, StringComparison.Ordinal))
             return ParseFirstRequest([words[0][FirstRequestPrefix.Length..], .. words[1..]], onFile);
-        var call = new ConditionSyntax(words, file =>
-        {
+        var condition = words.Contains("-f") ? ListScope.Once(string.Join('\0', words), () => ParseNew(words)) : ParseNew(words);
+        foreach (var file in condition.Origin?.Files ?? [])
             onFile(file);
-            return ListFile.Read(file);
-        });
+        return condition;
+    }
+
+    private static HttpCondition ParseNew(string[] words)
+    {
+        var call = new ConditionSyntax(words, file => ListFile.Read(file));
         var condition = Parse(call);
         if (!call.HasFile)
             return condition;

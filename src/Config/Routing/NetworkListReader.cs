@@ -7,7 +7,7 @@ using HaActors.Net.Traffic.Limits;
 
 namespace HaActors.Config.Routing;
 
-/// <summary>Reads <c>ha.clients</c>: networks, and files of networks.</summary>
+/// <summary>Reads lists whose items are networks and sources of networks.</summary>
 internal static class NetworkListReader
 {
     /// <summary>Describes the input that <see cref="Networks.Parse"/> accepts.</summary>
@@ -22,9 +22,9 @@ internal static class NetworkListReader
 
     public static ClientLists Read(Section section)
     {
-        var lists = new ClientLists(ReadNetworks(section, "allowed"), ReadNetworks(section, "banned"))
+        var lists = new ClientLists(ReadList(section, "allowed").Join(), ReadList(section, "banned").Join())
         {
-            TrustedProxies = ReadNetworks(section, "trusted-proxies"),
+            TrustedProxies = ReadList(section, "trusted-proxies").Join(),
         };
         section.RejectUnknownKeys();
         return lists;
@@ -41,26 +41,14 @@ internal static class NetworkListReader
             frontend.Reading.Fail(value, "needs accept-proxy = on");
         if (frontend.GetList(Key).IsEmpty)
             frontend.Reading.Fail(value, "must list an address, a network or a file. To admit every peer, delete the line");
-        var senders = ReadNetworks(frontend, Key);
+        var senders = ReadList(frontend, Key).Join();
         return acceptsProxy ? senders : null;
     }
 
-    /// <summary>Reads a list of networks and of files that list networks.</summary>
-    public static ImmutableArray<IPNetwork> ReadNetworks(Section section, string key)
-    {
-        var networks = ImmutableArray.CreateBuilder<IPNetwork>();
-        foreach (var entry in section.GetList(key))
-        {
-            if (entry.Text.StartsWith('/'))
-                ReadFile(section.Reading, entry, networks);
-            else if (Networks.Parse(entry.Text) is { } network)
-                networks.Add(network);
-            else
-                section.Reading.Fail(entry, SyntaxMessage + ", or the path of a file that lists networks");
-        }
-
-        return networks.ToImmutable();
-    }
+    /// <summary>Reads <c>allow</c> or <c>deny</c>. Returns null if the list is empty, but not if it names an empty file.</summary>
+    public static NetworkList? ReadAccessList(Section section, string key) => section.GetList(key).IsEmpty
+        ? null
+        : ListScope.Once((section.Reading, section.Find(key)), () => ReadList(section, key));
 
     /// <summary>Parses a line of a file. Published lists often name the owner of a network after '#' or ';'.</summary>
     /// <returns>False if the line is invalid. A comment is valid, and has no network.</returns>
@@ -71,16 +59,45 @@ internal static class NetworkListReader
         return network is not null || text.Length == 0;
     }
 
-    private static void ReadFile(ConfigReadContext reading, ConfigScalar file, ImmutableArray<IPNetwork>.Builder networks)
+    private static NetworkList ReadList(Section section, string key)
     {
-        reading.RecordList(file.Path, file.Text);
-        var errors = 0;
-        foreach (var line in reading.ReadFile(file, name => InputFile.ReadLines(name)) ?? [])
+        List<ImmutableArray<IPNetwork>> parts = [];
+        List<IPNetwork> written = [];
+        foreach (var entry in section.GetList(key))
         {
-            if (!TryParseLine(line.Text, out var network) && ++errors <= MaxErrorsPerFile)
-                reading.Fail(file.Path, line.Text, LineMessage, $"{file.Text}:{line.Number}");
+            if (ListSource.Find(entry.Text) is { } source)
+                parts.Add(ReadSource(section.Reading, entry, source));
+            else if (Networks.Parse(entry.Text) is { } network)
+                written.Add(network);
+            else
+                section.Reading.Fail(entry, SyntaxMessage + ", or the path of a file that lists networks");
+        }
+
+        return new NetworkList([.. parts.Prepend([.. written]).Where(part => !part.IsEmpty)]);
+    }
+
+    private static ImmutableArray<IPNetwork> ReadSource(ConfigReadContext reading, ConfigScalar entry, ListSource source)
+    {
+        reading.RecordList(entry.Path, source.Name);
+        var lines = reading.ReadFile(entry, _ => source.ReadLines()) ?? [];
+        var (networks, invalid) = ListScope.Once(lines, () => Parse(lines));
+        foreach (var line in invalid.Take(MaxErrorsPerFile))
+            reading.Fail(entry.Path, line.Text, LineMessage, $"{source.Name}:{line.Number}");
+        return networks;
+    }
+
+    private static (ImmutableArray<IPNetwork> Networks, List<FileLine> Invalid) Parse(List<FileLine> lines)
+    {
+        var networks = ImmutableArray.CreateBuilder<IPNetwork>(lines.Count);
+        List<FileLine> invalid = [];
+        foreach (var line in lines)
+        {
+            if (!TryParseLine(line.Text, out var network))
+                invalid.Add(line);
             if (network is not null)
                 networks.Add(network.Value);
         }
+
+        return (networks.DrainToImmutable(), invalid);
     }
 }

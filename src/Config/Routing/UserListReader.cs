@@ -1,3 +1,5 @@
+using HaActors.Config.Syntax;
+using HaActors.Net.Files;
 using HaActors.Net.Model;
 using HaActors.Net.Passwords;
 using HaActors.Proxy.Matching;
@@ -10,21 +12,38 @@ internal static class UserListReader
     public static Dictionary<string, UserList> Read(Section ha) =>
         ha.GetEntries(ConfigSchema.UserLists).ToDictionary(entry => entry.Key, entry => ReadList(new Section(ha.Reading, entry.Value)));
 
+    /// <exception cref="FormatException">The file is unreadable or invalid.</exception>
+    public static UserList ReadFile(string file, Action<string> onFile)
+    {
+        onFile(file);
+        return ListScope.Once(file, () => new UserList(AddFile([], file, _ => { })));
+    }
+
     /// <summary>
     /// Adds the users of an htpasswd file to the given dictionary and returns that dictionary. An empty file admits no user.
     /// </summary>
     /// <exception cref="FormatException">The file is unreadable or invalid.</exception>
     public static Dictionary<string, string> AddFile(Dictionary<string, string> hashes, string file, Action<string> onFile)
     {
-        var lines = ListFile.Read(file, maxBytes: 4 << 20);
         onFile(file);
-        foreach (var line in lines)
+        foreach (var line in ListFile.Read(file, maxBytes: 4 << 20))
         {
             if (AddUser(hashes, line.Text) is { } error)
                 throw new FormatException($"line {line.Number} of {file}: {error}");
         }
 
         return hashes;
+    }
+
+    /// <summary>Reads a site's <c>password-file</c>. Returns null after an error, or if an offline check skips the file.</summary>
+    public static UserList? ReadPasswordFile(ConfigReadContext reading, ConfigScalar file)
+    {
+        if (file.Text.StartsWith('/') && reading.TrySkip(file.Text))
+            return null;
+        var call = new ActionSyntax([], RuleKind.BackendRequest, reading.UserLists, read => reading.RecordList(file.Path, read));
+        var users = RuleErrors.ParseOrReport(reading, file, () => AuthActions.FindUserList(call, file.Text));
+        AdviseOnHashes(reading, file.Text, users);
+        return users;
     }
 
     /// <param name="name">The file, or the name in <c>ha.userlists</c>.</param>

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using System.Net;
 using HaActors.Config.Syntax;
+using HaActors.Net.Model;
 
 namespace HaActors.Config.Services;
 
@@ -12,7 +12,7 @@ internal sealed record Service(string Name, string BackendName, ServiceProtocol 
     public ImmutableArray<int> DualStackPorts { get; init; } = [];
 
     /// <summary>The only networks that may connect; null for all.</summary>
-    public ImmutableArray<IPNetwork>? Allowed { get; init; }
+    public NetworkList? Allowed { get; init; }
 
-    public ImmutableArray<IPNetwork> Denied { get; init; } = [];
+    public NetworkList Denied { get; init; } = NetworkList.Empty;
 }

@@ -27,9 +27,9 @@ internal sealed class ServiceBinder(NodeConfiguration settings, Interfaces inter
     {
         var reject = new HttpAction.Reject();
         if (!service.Denied.IsEmpty)
-            yield return new HttpRule(new HttpCondition.Source(service.Denied), reject);
+            yield return new HttpRule(service.Denied.ToCondition(), reject);
         if (service.Allowed is { } networks)
-            yield return new HttpRule(networks.IsEmpty ? null : new HttpCondition.Not(new HttpCondition.Source(networks)), reject);
+            yield return new HttpRule(networks.IsEmpty ? null : new HttpCondition.Not(networks.ToCondition()), reject);
     }
 
     private FrontendSettings Bind(FrontendSettings frontend, Service service)

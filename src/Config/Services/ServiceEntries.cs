@@ -71,16 +71,15 @@ internal static class ServiceEntries
         if (root.Find("ha") is not ConfigObject ha)
             return [];
 
-        var access = new AccessReader(reading);
         var entries = section.GetEntries(ConfigSchema.Services);
-        return [.. entries.Select(entry => new ServiceReader(ha, defaults, entry.Value).Read(entry.Key, access)).OfType<Service>()];
+        return [.. entries.Select(entry => new ServiceReader(ha, defaults, entry.Value).Read(entry.Key)).OfType<Service>()];
     }
 
     private static IEnumerable<string> WriteRules(Service service)
     {
         if (!service.Denied.IsEmpty)
-            yield return $"reject if {{ src {string.Join(' ', service.Denied)} }}";
+            yield return $"reject if {{ src {string.Join(' ', service.Denied.Join())} }}";
         if (service.Allowed is { } networks)
-            yield return networks.IsEmpty ? "reject" : $"reject unless {{ src {string.Join(' ', networks)} }}";
+            yield return networks.IsEmpty ? "reject" : $"reject unless {{ src {string.Join(' ', networks.Join())} }}";
     }
 }

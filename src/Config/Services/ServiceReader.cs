@@ -1,8 +1,8 @@
-using System.Collections.Immutable;
-using System.Net;
+using HaActors.Config.Routing;
 using HaActors.Config.Sites;
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
+using HaActors.Net.Model;
 using static HaActors.Config.Syntax.BlockBuilder;
 
 namespace HaActors.Config.Services;
@@ -39,7 +39,7 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
     private ConfigValue[] WrittenServers => [.. SiteEntries.ItemsOf(block.Find("to")), .. SiteEntries.ItemsOf(block.Find("backup"))];
 
     /// <summary>Returns null if its frontend or backend would only repeat an error in generated terms.</summary>
-    public Service? Read(string name, AccessReader access)
+    public Service? Read(string name)
     {
         foreach (var key in OwnKeys.Concat(InheritedKeys))
             _section.Find(key);
@@ -47,7 +47,7 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         if (ReadProtocol(name) is not { } protocol)
             return null;
         var listen = ReadListen(protocol);
-        if (!HasServers() || listen.Count == 0 || (protocol.UsesUdp && !SuitsKernel(protocol, access)))
+        if (!HasServers() || listen.Count == 0 || (protocol.UsesUdp && !SuitsKernel(protocol)))
             return null;
 
         var ports = listen.SelectMany(PortsOf).Distinct().ToList();
@@ -85,8 +85,8 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         return new Service(name, ReadBackendName(name), protocol, frontend.Build(), backend)
         {
             DualStackPorts = [.. listen.Where(item => ToBind(item) != item).SelectMany(PortsOf)],
-            Allowed = ReadAllowed(access),
-            Denied = access.ReadNetworks(_section, "deny") ?? [],
+            Allowed = ReadAllowed(),
+            Denied = NetworkListReader.ReadAccessList(_section, "deny") ?? NetworkList.Empty,
         };
     }
 
@@ -117,20 +117,20 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
     }
 
     /// <summary>Returns null if the service admits every client.</summary>
-    private ImmutableArray<IPNetwork>? ReadAllowed(AccessReader access)
+    private NetworkList? ReadAllowed()
     {
-        var networks = access.ReadNetworks(_section, "allow");
-        return networks?.Where(network => network.PrefixLength == 0).Distinct().Count() == 2 ? null : networks;
+        var networks = NetworkListReader.ReadAccessList(_section, "allow");
+        return networks?.Join().Where(network => network.PrefixLength == 0).Distinct().Count() == 2 ? null : networks;
     }
 
-    private bool SuitsKernel(ServiceProtocol protocol, AccessReader access)
+    private bool SuitsKernel(ServiceProtocol protocol)
     {
         List<ConfigValue?> values = [block.Find("timeout"), block.Find("key")];
         if (_section.GetBool("proxy-protocol"))
             values.Add(_section.Find("proxy-protocol"));
-        if (ReadAllowed(access) is not null)
+        if (ReadAllowed() is not null)
             values.Add(_section.Find("allow"));
-        if (access.ReadNetworks(_section, "deny") is { IsEmpty: false })
+        if (NetworkListReader.ReadAccessList(_section, "deny") is { IsEmpty: false })
             values.Add(_section.Find("deny"));
         var unsupported = values.OfType<ConfigValue>().ToList();
         foreach (var value in unsupported)

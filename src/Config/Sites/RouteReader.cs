@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Net;
 using HaActors.Config.Routing;
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
@@ -93,7 +92,7 @@ internal sealed partial class RouteReader(
     public bool Accepts(string name) =>
         SiteKeys.Find(name) is not { } key || (HasTargetFor(key) && !(IsInternal && key.Has(KeyTraits.SelectsFile)));
 
-    public SiteRoute Read(Section defaults, AccessReader access)
+    public SiteRoute Read(Section defaults)
     {
         RejectUnusedKeys();
         if (IsPlainPath)
@@ -120,12 +119,12 @@ internal sealed partial class RouteReader(
         var passwordFile = section.GetScalar("password-file") is { Text.Length: > 0 } file ? file : null;
         var settings = new RouteSettings(Target is null ? RouteTarget.None : SiteKeys.Find(Target)!.Target)
         {
-            Allowed = access.ReadNetworks(section, "allow"),
-            Denied = ReadDenied(access),
+            Allowed = NetworkListReader.ReadAccessList(section, "allow"),
+            Denied = ReadDenied(),
             Login = TargetReader.ReadLogin(section, out var loginBackend),
             RequestHeaders = ReadHeaders(InheritBlock("request-headers", defaults)),
             Response = Target == "respond" ? TargetReader.ReadResponse(section) : null,
-            Users = passwordFile is null ? null : access.ReadUsers(passwordFile),
+            Users = passwordFile is null ? null : UserListReader.ReadPasswordFile(section.Reading, passwordFile),
             SiteRuleCount = rules.Count,
             StrippedPrefix = (Owner.Block.Find("strip-prefix") is null ? FolderOwner : this).ReadStrippedPrefix(),
             IsInternal = IsInternal,
@@ -170,11 +169,11 @@ internal sealed partial class RouteReader(
     public static bool IsEmpty(ConfigValue? value) => value is ConfigList { Items.IsEmpty: true } or ConfigScalar { Text: "" };
 
     /// <summary>A list adds to the inherited one. Only an empty list lifts that.</summary>
-    private ImmutableArray<ImmutableArray<IPNetwork>> ReadDenied(AccessReader access)
+    private ImmutableArray<NetworkList> ReadDenied()
     {
-        if (access.ReadNetworks(section, "deny") is not { } own)
+        if (NetworkListReader.ReadAccessList(section, "deny") is not { } own)
             return [];
-        var inherited = parent?.ReadDenied(access) ?? [];
+        var inherited = parent?.ReadDenied() ?? [];
         return parent is not null && block.Find("deny") is null ? inherited : inherited.Add(own);
     }
 

@@ -18,11 +18,10 @@ internal static class SiteReader
         defaults.RejectUnknownKeys();
 
         var sites = new List<Site>();
-        var access = new AccessReader(ha.Reading);
         foreach (var (name, value) in ha.GetBlock("sites")?.Fields ?? [])
         {
             if (value is ConfigObject block && IsSite(name, block))
-                sites.Add(ReadSite(name, block, defaults, access, ha.Find("backend-defaults") as ConfigObject));
+                sites.Add(ReadSite(name, block, defaults, ha.Find("backend-defaults") as ConfigObject));
             else
                 ha.Reading.Fail(value, "must be a host name in quotes with a block: \"www.example.com\" { to = \"10.0.0.21:8080\" }");
         }
@@ -44,7 +43,7 @@ internal static class SiteReader
     private static bool IsSite(string key, ConfigObject block) => key.AsSpan().ContainsAny(".:*") || key == "localhost"
         || RouteReader.HasTarget(block) || block.Find("paths") is not null || block.Find("name") is ConfigScalar;
 
-    private static Site ReadSite(string name, ConfigObject block, Section defaults, AccessReader access, ConfigObject? backendDefaults)
+    private static Site ReadSite(string name, ConfigObject block, Section defaults, ConfigObject? backendDefaults)
     {
         var section = defaults.DefaultsFor(block);
         var ownName = section.Find("name") is null ? null : section.GetScalar("name");
@@ -80,7 +79,7 @@ internal static class SiteReader
         var whole = new RouteReader(hosts[0].Text, PathKey.WholeSite, block, section, cookies, parent: null);
         // A wildcard may exist only for its certificate.
         var routes = ReadPaths(section, whole, needsTarget: !usesTls || address.Host.Text is not ['*', '.', ..]);
-        var site = new Site([.. hosts], usesTls, [.. routes.Select(route => route.Read(defaults, access))], frontend, plainHttp)
+        var site = new Site([.. hosts], usesTls, [.. routes.Select(route => route.Read(defaults))], frontend, plainHttp)
         {
             Certificates = certificates,
             InternalNames = isInternal && usesTls ? [.. names] : [],

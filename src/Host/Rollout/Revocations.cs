@@ -1,4 +1,3 @@
-using System.Net;
 using HaActors.Actors.Model;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
@@ -9,6 +8,7 @@ namespace HaActors.Host.Rollout;
 internal sealed class Revocations(NodeConfiguration previous, NodeConfiguration next)
 {
     private readonly SettingsComparer _comparer = new();
+    private readonly NetworkCoverage _coverage = new();
 
     public bool Exist() => ListRoutes().Any(each => Narrows(each.Before, each.After))
         || ListFrontends().Any(each => AddsGuards(each) || ChangesClientAuth(each.Before.Tls, each.After.Tls))
@@ -23,15 +23,6 @@ internal sealed class Revocations(NodeConfiguration previous, NodeConfiguration 
     // A path that only one side has is compared with the entry that encloses it on the other.
     private static BackendSettings? Find(ServiceMap map, SitePath path) =>
         path.Includes.Prepend(path.Backend).Select(map.FindBackend).FirstOrDefault(backend => backend is not null);
-
-    private static bool Covers(IEnumerable<IPNetwork> outer, IEnumerable<IPNetwork> inner)
-    {
-        // The lists may be long, and nearly equal.
-        var all = outer.ToHashSet();
-        var lengths = all.Select(network => network.PrefixLength).ToHashSet();
-        return inner.All(network => all.Contains(network)
-            || lengths.Any(length => length < network.PrefixLength && all.Contains(new IPNetwork(network.BaseAddress, length))));
-    }
 
     private static bool LocksOut(UserList? before, UserList? after) =>
         after is not null && (before is null || before.Hashes.Any(user => after.Hashes.GetValueOrDefault(user.Key) != user.Value));
@@ -89,9 +80,12 @@ internal sealed class Revocations(NodeConfiguration previous, NodeConfiguration 
             return false;
         if (LocksOut(old.Users, route.Users) || (route.Login is not null && !_comparer.AreEqual(old.Login, route.Login)))
             return true;
-        if (route.Allowed is { } allowed && !_comparer.AreEqual(old.Allowed, allowed) && !(old.Allowed is { } was && Covers(allowed, was)))
-            return true;
-        return !_comparer.AreEqual(old.Denied, route.Denied)
-            && !Covers(old.Denied.SelectMany(level => level), route.Denied.SelectMany(level => level));
+        if (route.Allowed is { } allowed && !_comparer.AreEqual(old.Allowed, allowed))
+        {
+            if (old.Allowed is null || !_coverage.Covers([allowed], [old.Allowed]))
+                return true;
+        }
+
+        return !_comparer.AreEqual(old.Denied, route.Denied) && !_coverage.Covers(old.Denied, route.Denied);
     }
 }

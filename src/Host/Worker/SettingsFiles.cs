@@ -24,6 +24,7 @@ internal static class SettingsFiles
     /// <param name="known">The files that are not read again.</param>
     public static FileSnapshot Read(ProxyConfiguration configuration, List<MapUse> maps, FileSnapshot known)
     {
+        using var lists = new ListScope();
         // Each file is read once, so all settings get the same content.
         Dictionary<string, byte[]> loaded = new(known.Contents);
         return FileSnapshot.Record(

@@ -25,9 +25,10 @@ public static class InputFile
         RejectBinary(file, FileText.Decode(ReadBytes(file, maxBytes, allowsPipe)));
 
     /// <summary>Reads a file with one entry per line. Trims the lines, and skips those that are empty or start with <c>#</c>.</summary>
-    public static List<FileLine> ReadLines(string file, int maxBytes = MaxBytes)
+    public static List<FileLine> ReadLines(string file, int maxBytes = MaxBytes) => ListSource.Of(file).ReadLines(maxBytes);
+
+    internal static List<FileLine> SplitLines(string file, byte[] bytes)
     {
-        var bytes = ReadBytes(file, maxBytes);
         var text = RejectBinary(file, EncodingMigration.Decode(bytes));
         var unconverted = Utf8.IsValid(bytes) || bytes.Contains((byte)0) ? null : FileText.Decode(bytes).Split('\n');
         var lines = new List<FileLine>();

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using System.Net;
 
 namespace HaActors.Net.Model;
 
@@ -227,10 +226,10 @@ public sealed class SiteIndex(ImmutableArray<SiteSettings> sites)
 public sealed record RouteSettings(RouteTarget Target)
 {
     /// <summary>The only networks that have access; null for all.</summary>
-    public ImmutableArray<IPNetwork>? Allowed { get; init; }
+    public NetworkList? Allowed { get; init; }
 
     /// <summary>The networks without access, even if they are among <see cref="Allowed"/>: a list for each level, the site first.</summary>
-    public ImmutableArray<ImmutableArray<IPNetwork>> Denied { get; init; } = [];
+    public ImmutableArray<NetworkList> Denied { get; init; } = [];
 
     /// <summary>The login service that must admit each request, or null.</summary>
     public HttpAction.ForwardAuth? Login { get; init; }

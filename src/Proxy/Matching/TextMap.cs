@@ -54,7 +54,7 @@ internal sealed class TextMap
     /// <exception cref="FormatException">The file cannot be read.</exception>
     public static TextMap Load(string file, HttpMatch match) => FileSnapshot.FindIfRecorded(file) is { } content
         ? Shared.GetOrCreateValue(content).GetOrAdd(match, _ => new TextMap(file, match))
-        : new TextMap(file, match);
+        : ListScope.Once((file, match), () => new TextMap(file, match));
 
     /// <summary>Returns the value for a text, or null. As in HAProxy, the longest prefix wins, but the first suffix in the file.</summary>
     /// <param name="keyLength">The length of the key that has matched.</param>

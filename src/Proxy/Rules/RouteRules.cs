@@ -119,13 +119,13 @@ internal static partial class RouteRules
     {
         foreach (var (i, denied) in route.Denied.Index().Where(list => !list.Item.IsEmpty))
         {
-            var rule = Phase("deny: the client is listed", new HttpAction.Deny(403), new HttpCondition.Source(denied));
+            var rule = Phase("deny: the client is listed", new HttpAction.Deny(403), denied.ToCondition());
             yield return (i == route.Denied.Length - 1 ? RoutePhase.Deny : RoutePhase.InheritedDeny, rule);
         }
 
         if (route.Allowed is { } networks)
         {
-            var isUnlisted = new HttpCondition.Not(new HttpCondition.Source(networks));
+            var isUnlisted = new HttpCondition.Not(networks.ToCondition());
             yield return (RoutePhase.Allow, Phase("allow: the client is not listed", new HttpAction.Deny(403), isUnlisted));
         }
 

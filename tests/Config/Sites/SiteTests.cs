@@ -38,7 +38,7 @@ public sealed class SiteTests
         Assert.Equal(["site-shop_test_a_b", "site-shop_test_a", "site-shop_test"], services.Sites.Single().Backends);
         Assert.Equal(["/a/b", "/a", ""], services.Sites.Single().Paths.Select(path => path.Prefix));
         Assert.Equal(services.Sites.Single().Backends, services.Frontends[1].ServedBackends().Skip(1));
-        Assert.Equal("10.0.0.0/8", $"{services.Backends[0].Http.Route!.Allowed!.Value.Single()}");
+        Assert.Equal("10.0.0.0/8", $"{services.Backends[0].Http.Route!.Allowed!.Join().Single()}");
         Assert.Equal([410, 404, 405], services.Backends[0].Http.Rules.Select(rule => ((HttpAction.Deny)rule.Action).Status));
     }
 

@@ -35,7 +35,7 @@ public sealed class DroppedDefaultsTests
     }
 
     private static bool KeepsDefault(ConfigResult result) => result.Settings!.Services.Backends.Single(each => each.Site == "a.test")
-        .Http.Route!.Denied.SelectMany(list => list).Any(network => $"{network.BaseAddress}" == Default);
+        .Http.Route!.Denied.SelectMany(list => list.Join()).Any(network => $"{network.BaseAddress}" == Default);
 
     private static ConfigResult Read(string[] lines) => TestConfig.Text($$"""
         bots = ["192.0.2.2"]

@@ -1,0 +1,29 @@
+using System.Collections.Immutable;
+using System.Net;
+using HaActors.Net.Model;
+
+namespace HaActors.Host.Rollout;
+
+/// <summary>Compares lists of networks. Many sites may share a long part, so each pair of parts is compared once.</summary>
+internal sealed class NetworkCoverage
+{
+    private readonly Dictionary<ImmutableArray<IPNetwork>, (HashSet<IPNetwork> All, HashSet<int> Lengths)> _indexes = [];
+    private readonly Dictionary<(ImmutableArray<IPNetwork> Inner, ImmutableArray<IPNetwork> Outer), ImmutableArray<IPNetwork>> _rests = [];
+
+    /// <summary>True if each inner network lies within an outer one.</summary>
+    public bool Covers(ImmutableArray<NetworkList> outer, ImmutableArray<NetworkList> inner)
+    {
+        var covering = outer.SelectMany(list => list.Parts).OrderByDescending(part => part.Length).ToList();
+        return inner.SelectMany(list => list.Parts).All(part => covering.Aggregate(part, Subtract).IsEmpty);
+    }
+
+    private ImmutableArray<IPNetwork> Subtract(ImmutableArray<IPNetwork> inner, ImmutableArray<IPNetwork> outer)
+    {
+        if (_rests.TryGetValue((inner, outer), out var rest))
+            return rest;
+        if (!_indexes.TryGetValue(outer, out var index))
+            _indexes[outer] = index = ([.. outer], [.. outer.Select(network => network.PrefixLength)]);
+        return _rests[(inner, outer)] = inner.RemoveAll(network => index.Lengths.Any(length =>
+            length <= network.PrefixLength && index.All.Contains(new IPNetwork(network.BaseAddress, length))));
+    }
+}

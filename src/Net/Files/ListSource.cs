@@ -1,0 +1,26 @@
+namespace HaActors.Net.Files;
+
+/// <summary>Where the entries of a list, map or password file come from. A <see cref="ListScope"/> reads each source once.</summary>
+public abstract record ListSource(string Name)
+{
+    /// <summary>Returns the source that an item of a list names, or null if the item is an entry itself.</summary>
+    public static ListSource? Find(string item) => item.StartsWith('/') ? Of(item) : null;
+
+    /// <summary>Returns the source with this name, where nothing but a source may stand.</summary>
+    public static ListSource Of(string name) => new LocalFile(name);
+
+    /// <exception cref="InputFileException">The source cannot be read.</exception>
+    public byte[] ReadBytes(int maxBytes = InputFile.MaxBytes) => ListScope.Once((this, maxBytes), () => Load(maxBytes));
+
+    /// <summary>Returns the entries as <see cref="InputFile.ReadLines"/> does. Callers share the list, so none may change it.</summary>
+    /// <exception cref="InputFileException">The source cannot be read.</exception>
+    public List<FileLine> ReadLines(int maxBytes = InputFile.MaxBytes) =>
+        ListScope.Once((this, maxBytes), () => InputFile.SplitLines(Name, ReadBytes(maxBytes)));
+
+    private protected abstract byte[] Load(int maxBytes);
+
+    private sealed record LocalFile(string Name) : ListSource(Name)
+    {
+        private protected override byte[] Load(int maxBytes) => InputFile.ReadBytes(Name, maxBytes);
+    }
+}

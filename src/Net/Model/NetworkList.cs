@@ -1,0 +1,21 @@
+using System.Collections.Immutable;
+using System.Net;
+
+namespace HaActors.Net.Model;
+
+/// <summary>A list of networks, in parts that other lists share: one for each source, and one for the networks that are written.</summary>
+/// <param name="Parts">None of them is empty.</param>
+public sealed record NetworkList(ImmutableArray<ImmutableArray<IPNetwork>> Parts)
+{
+    public static NetworkList Empty { get; } = new([]);
+
+    public bool IsEmpty => Parts.IsEmpty;
+
+    /// <summary>Copies the networks if there are several parts.</summary>
+    public ImmutableArray<IPNetwork> Join() => Parts is [var only] ? only : [.. Parts.SelectMany(part => part)];
+
+    /// <summary>Returns a condition that is true for the clients in the list.</summary>
+    public HttpCondition ToCondition() => Parts.Length > 1
+        ? new HttpCondition.Any([.. Parts.Select(part => new HttpCondition.Source(part))])
+        : new HttpCondition.Source(Join());
+}
