@@ -47,6 +47,31 @@ internal static class BundleBuilder
         return bundle;
     }
 
+    /// <summary>Gives a bundle other values of its variables. Returns null if its text or its files do not fit them.</summary>
+    /// <param name="current">Supplies the copy of a file whose name comes from such a variable.</param>
+    public static ConfigBundle? Reevaluate(ConfigBundle bundle, Dictionary<string, string?> values, ConfigBundle? current)
+    {
+        if (bundle.Variables is not { } stored || stored.All(each => values.GetValueOrDefault(each.Key, each.Value) == each.Value))
+            return bundle;
+        if (TextVariables.Evaluate(bundle, values) is not { } root)
+            return null;
+
+        var variables = TextVariables.Replace(stored, values);
+        var next = bundle with { Settings = ToJson(root), Variables = variables, FileSets = [], References = [] };
+        var written = WrittenValue.FromTree(root).ToLookup(value => value.Path, value => value.Value);
+        foreach (var key in bundle.References.Keys.Where(written.Contains))
+        {
+            if (new[] { bundle, current }.FirstOrDefault(each => Fits(each?.References.GetValueOrDefault(key), key)) is not { } source)
+                return null;
+            var reference = next.References[key] = source.References[key];
+            next.FileSets[reference.FileSet] = source.FileSets[reference.FileSet];
+        }
+
+        return next;
+
+        bool Fits(FileReference? reference, string key) => written[key].Any(value => reference?.IsNamedIn(value) == true);
+    }
+
     private static IEnumerable<ConfigError> FindOverriddenLocalKeys(IEnumerable<WrittenValue> localValues, ConfigResult read) => localValues
         .Where(value => value.Value != "{ }")
         .ExceptBy(read.Written.Select(value => (value.Path, value.Value)), value => (value.Path, value.Value))

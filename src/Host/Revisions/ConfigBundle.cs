@@ -153,6 +153,10 @@ internal sealed record BundledFile(string Path, byte[] Content);
 /// <param name="Names">Maps each file or folder name, as written in the value, to its absolute path.</param>
 internal sealed record FileReference(string FileSet, Dictionary<string, string> Names)
 {
+    /// <summary>Whether a value has all the names.</summary>
+    public bool IsNamedIn(string value) => Names.Keys.All(
+        name => value.Contains(name, StringComparison.Ordinal) && Regex.IsMatch(value, ConfigBundle.BuildFileNamePattern([name])));
+
     /// <summary>Replaces the names in a value with the paths of the copies in a folder.</summary>
     public string Relocate(string text, string folder) =>
         Regex.Replace(text, ConfigBundle.BuildFileNamePattern(Names.Keys), name => folder + Names[name.Value]);

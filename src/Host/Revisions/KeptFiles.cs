@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using HaActors.Config;
 using HaActors.Config.Syntax;
 
@@ -46,12 +45,9 @@ internal sealed class KeptFiles
 
     /// <summary>Finds the copies for a value, also if its entry was renamed or its place in a list has changed.</summary>
     public FileReference? Find(WrittenValue value) => _references
-        .Where(each => each.Reference.Names.Keys.All(name => Names(value.Value, name)) && LastKeyOf(each.Key) == LastKeyOf(value.Path))
+        .Where(each => each.Reference.IsNamedIn(value.Value) && LastKeyOf(each.Key) == LastKeyOf(value.Path))
         .OrderByDescending(each => each.Key == value.Path)
         .Select(each => each.Reference).FirstOrDefault();
-
-    private static bool Names(string value, string file) =>
-        value.Contains(file, StringComparison.Ordinal) && Regex.IsMatch(value, ConfigBundle.BuildFileNamePattern([file]));
 
     private static string LastKeyOf(string path) => path.Split('.')[^1].Split('[')[0];
 }

@@ -27,10 +27,6 @@ internal sealed record RevisionHistory(int Format, ImmutableArray<Revision> Revi
     [JsonIgnore]
     public Revision Head => Revisions.LastOrDefault(Revision.OwnFiles);
 
-    /// <summary>The revision before the last one that was not an automatic renewal. Null if there is none.</summary>
-    [JsonIgnore]
-    public Revision? Previous => Revisions.Prepend(Revision.OwnFiles).LastOrDefault(each => each.Number < LastCommanded);
-
     /// <summary>The number of the latest revision that was not an automatic renewal.</summary>
     [JsonIgnore]
     public int LastCommanded => Revisions.LastOrDefault(each => !each.IsRenewal, Revision.OwnFiles).Number;

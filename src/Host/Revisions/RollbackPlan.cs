@@ -14,19 +14,15 @@ internal enum RollbackFiles
 }
 
 /// <summary>What a rollback does with the files that the configuration names.</summary>
-/// <param name="Bundle">The bundle to apply. Null for the nodes' own files.</param>
+/// <param name="Bundle">The bundle to apply.</param>
 /// <param name="Restored">The files that differ from the head's afterward.</param>
 /// <param name="Kept">The files that keep a later version than the target's.</param>
-internal sealed record RollbackPlan(ConfigBundle? Bundle, IReadOnlyList<string> Restored, IReadOnlyList<string> Kept)
+internal sealed record RollbackPlan(ConfigBundle Bundle, IReadOnlyList<string> Restored, IReadOnlyList<string> Kept)
 {
-    /// <exception cref="RevisionException">The target has no files to keep.</exception>
-    public static RollbackPlan Create(RevisionStore store, RevisionHistory history, Revision target, RollbackFiles choice)
+    /// <param name="earlier">The target's bundle, with the values of the variables that the rollback uses.</param>
+    public static RollbackPlan Create(
+        RevisionStore store, RevisionHistory history, Revision target, ConfigBundle earlier, RollbackFiles choice)
     {
-        if (target.Bundle.Length == 0 && choice == RollbackFiles.Keep)
-            throw new RevisionException($"-keep-files: in revision {target.Number}, each node reads its own files; choose another");
-        if (store.ReadBundle(target.Bundle) is not { } earlier)
-            return new RollbackPlan(null, [], []);
-
         var old = earlier.ListFiles();
         var kept = (choice == RollbackFiles.Restore ? [] : FindKeptFiles(store, history, target, KeepsFilesOf))
             .Where(file => Covers(earlier, old, file.Key) && !AreEqual(old.GetValueOrDefault(file.Key), file.Value)).ToDictionary();

@@ -26,6 +26,19 @@ internal static class TextVariables
         where old.Value != next.Value
         select old.Key;
 
+    /// <summary>Parses a bundle's text with other values for some of its variables. Null if it has no text, or that fails.</summary>
+    public static ConfigObject? Evaluate(ConfigBundle bundle, IReadOnlyDictionary<string, string?> values)
+    {
+        if (bundle is not { Text: { } text, Variables: { } stored })
+            return null;
+        var errors = new List<ConfigError>();
+        var root = ConfigTree.Parse(ConfigLoader.FromText("", text).WithVariables(Replace(stored, values)), errors);
+        return errors.Count == 0 ? root : null;
+    }
+
+    public static Dictionary<string, string?> Replace(Dictionary<string, string?> stored, IReadOnlyDictionary<string, string?> values) =>
+        stored.ToDictionary(each => each.Key, each => values.GetValueOrDefault(each.Key, each.Value));
+
     private static IEnumerable<string> ListNames(ConfigText text) =>
         text.Files.SelectMany(file => Substitutions.FindPaths(file.Text)).Where(path => path.Length == 1).Select(path => path[0])
             .Except(text.Assignments.SelectMany(assignment => assignment.Statement.Path.Take(1)));

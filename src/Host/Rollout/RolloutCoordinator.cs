@@ -80,10 +80,10 @@ internal sealed class RolloutCoordinator(
     }
 
     /// <summary>Applies the configuration of an earlier revision as a new revision.</summary>
-    /// <param name="number">Null for the previous revision; 0 for the nodes' own files.</param>
+    /// <param name="number">Null to undo the last change; 0 for the nodes' own files.</param>
     public Task<CommandResult> RollBackAsync(int? number, RolloutOptions options, RollbackFiles files = RollbackFiles.Default) =>
         Files.BetweenPublicationsAsync(
-            async () => await new Rollbacks(agent, Steps, network).RunAsync(await GetLatestHistoryAsync(), number, files, options));
+            async () => await new Rollbacks(agent, Steps, network, await GetLatestHistoryAsync(), options).RunAsync(number, files));
 
     /// <summary>Ends a conflict with a revision that descends from all forks and has the configuration of one side.</summary>
     /// <param name="keep">The id of that side's latest revision, or <see cref="Current"/>.</param>

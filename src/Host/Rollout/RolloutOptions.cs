@@ -33,6 +33,9 @@ internal sealed record RolloutOptions(string Issuer, Action<string> Progress)
     /// <summary>The environment variables that take this node's value.</summary>
     public IReadOnlyList<string> Variables { get; init; } = [];
 
+    /// <summary>True if a rollback also gives the variables their earlier values.</summary>
+    public bool RestoresVariables { get; init; }
+
     public string Comment { get; init; } = "";
 
     /// <summary>

@@ -99,6 +99,29 @@ internal sealed class VariableValues(Reloader reloader, RevisionFollower followe
             && states.Any(each => each.GetValueOrDefault(name) == VariableState.Rotated));
     }
 
+    /// <summary>Returns the variables that a member sets to another value than the cluster's.</summary>
+    public async Task<List<string>> ListDisputedAsync()
+    {
+        var shared = Shared;
+        var states = shared.Count > 0 ? await CompareAsync([.. shared.Keys], network.Members, name => DigestOfValue(shared[name])) : [];
+        return [.. shared.Keys.Where(name => states.Any(each => each.GetValueOrDefault(name) == VariableState.Differs))];
+    }
+
+    /// <summary>
+    /// Returns the current values for the variables of an earlier revision. One that the latest text lacks has the value on which all
+    /// members agree, or else that of the last revision with it.
+    /// </summary>
+    public async Task<Dictionary<string, string?>> FindCurrentAsync(Dictionary<string, string?> earlier)
+    {
+        var values = earlier;
+        foreach (var manifest in Store.History.Revisions.Select(each => Store.Versions.FindManifest(each.Bundle)).OfType<FileManifest>())
+            values = TextVariables.Replace(values, manifest.Variables);
+        var unused = earlier.Keys.Except(Store.Versions.FindManifest(Store.History.Head.Bundle)?.Variables.Keys.ToList() ?? []).ToList();
+        var states = unused.Count > 0 ? await CompareAsync(unused, network.Members) : [];
+        var agreed = unused.Where(name => states.Length > 0 && states.All(each => each.GetValueOrDefault(name) >= VariableState.Same));
+        return TextVariables.Replace(values, agreed.ToDictionary(name => name, reloader.ReadVariable));
+    }
+
     /// <summary>Returns the text with the cluster's values, and with this node's for the other variables.</summary>
     /// <param name="named">The variables that take this node's value in any case.</param>
     /// <param name="rotated">The same, if the text has them.</param>
@@ -126,8 +149,9 @@ internal sealed class VariableValues(Reloader reloader, RevisionFollower followe
 
     private List<string> ListShared(ConfigText text) => TextVariables.ListShared(text, LocalKeys.Of(reloader.Loaded.Own!.Root));
 
-    private string DigestOf(string name) =>
-        reloader.ReadVariable(name) is { } value ? ConfigBundle.IdOf(Encoding.UTF8.GetBytes(value)) : "unset";
+    private static string DigestOfValue(string? value) => value is null ? "unset" : ConfigBundle.IdOf(Encoding.UTF8.GetBytes(value));
+
+    private string DigestOf(string name) => DigestOfValue(reloader.ReadVariable(name));
 
     /// <summary>Returns the endpoints of the members at the time of this node's change. Null unless the change still waits.</summary>
     private string[]? FindRotation(string name)
@@ -151,10 +175,12 @@ internal sealed class VariableValues(Reloader reloader, RevisionFollower followe
         return roster.CreateQuorum(network.Members, Store.History.Nodes).Nodes.Select(member => member.Endpoint);
     }
 
-    private Task<Dictionary<string, VariableState>[]> CompareAsync(List<string> names, IReadOnlyList<ClusterNode> members)
+    /// <param name="digestOf">Null to compare with this node's values.</param>
+    private Task<Dictionary<string, VariableState>[]> CompareAsync(
+        List<string> names, IReadOnlyList<ClusterNode> members, Func<string, string>? digestOf = null)
     {
         var request = new RolloutRequest.CompareVariables(
-            names.ToDictionary(name => name, DigestOf), [.. members.Select(member => member.Endpoint)]);
+            names.ToDictionary(name => name, digestOf ?? DigestOf), [.. members.Select(member => member.Endpoint)]);
         return Task.WhenAll(members.Select(async member => (await network.SendAsync(member, request)).Variables ?? []));
     }
 

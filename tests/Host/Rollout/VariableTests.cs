@@ -1,5 +1,6 @@
 using HaActors.Config;
 using HaActors.Host.Revisions;
+using HaActors.Host.Rollout;
 
 namespace HaActors.Host.Tests.Rollout;
 
@@ -13,6 +14,8 @@ public sealed class VariableTests : IDisposable
     private RolloutCluster.Node H1 => _cluster.Nodes[0];
 
     private RolloutCluster.Node H2 => _cluster.Nodes[1];
+
+    private RolloutOptions WithVariables => _cluster.Options with { RestoresVariables = true };
 
     public void Dispose() => _cluster.Dispose();
 
@@ -46,9 +49,99 @@ public sealed class VariableTests : IDisposable
         Assert.All(_cluster.Nodes, node => Assert.Empty(node.Problems.Current));
         Assert.True((await H2.Coordinator.ApplyAsync(() => ConfigLoader.FromText("export", export), _cluster.Options)).Ok);
 
-        Assert.True((await H1.Coordinator.RollBackAsync(null, _cluster.Options)).Ok);
+        Assert.True((await H1.Coordinator.RollBackAsync(null, WithVariables)).Ok);
         await RestartAsync(H1, "6");
         await EditAsync(H2, "# Unrelated\n");
+        Assert.Equal([5, 5], _cluster.Weights);
+    }
+
+    [Theory]
+    [InlineData(null, false)]
+    [InlineData(null, true)]
+    [InlineData(1, true)]
+    public async Task Rollback_undoes_the_edit_before_a_rotation_and_keeps_the_value(int? target, bool restoresFiles)
+    {
+        await StartAsync();
+        await EditAsync(H1, "# Mistake\n");
+        await RotateAsync("6");
+
+        var result = await H2.Coordinator.RollBackAsync(target, _cluster.Options, restoresFiles ? RollbackFiles.Restore : default);
+
+        Assert.Equal([6, 6], _cluster.Weights);
+        Assert.DoesNotContain("Mistake", H1.Coordinator.Export());
+        Assert.Matches($"{Name}.*rollback --to 1 .*--variables", result.Warning);
+        Assert.All(_cluster.Nodes, node => Assert.Empty(node.Problems.Current));
+        Assert.True((await H2.Coordinator.RollBackAsync(1, WithVariables)).Ok);
+        Assert.Equal([5, 5], _cluster.Weights);
+    }
+
+    [Fact]
+    public async Task Rollback_keeps_a_value_that_a_deployment_has_changed()
+    {
+        await StartAsync();
+        await RestartAsync(H1, "6");
+        await _cluster.ApplyAsync(1, $"{Line}ha.backends.app.retries = 1\n", _cluster.Options with { Variables = [Name] });
+
+        Assert.True((await H2.Coordinator.RollBackAsync(null, _cluster.Options)).Ok);
+
+        Assert.Equal([6, 6], _cluster.Weights);
+        Assert.DoesNotContain("retries", H1.Coordinator.Export());
+    }
+
+    [Theory]
+    [InlineData("7", "7", 7)]
+    [InlineData("7", "8", 6)]
+    [InlineData(null, null, 6)]
+    public async Task Variable_that_returns_with_a_rollback_has_the_agreed_or_last_value(string? first, string? second, int expected)
+    {
+        await StartAsync();
+        await RotateAsync("6");
+        await _cluster.ApplyAsync(2);
+        await RestartAsync(H1, first);
+        await RestartAsync(H2, second);
+
+        Assert.True((await H1.Coordinator.RollBackAsync(1, _cluster.Options)).Ok);
+
+        Assert.Equal([expected, expected], _cluster.Weights);
+    }
+
+    [Fact]
+    public async Task Rollback_keeps_the_file_that_a_variable_names_now()
+    {
+        const string Banned = $"ha.clients.banned = [${{{Name}}}]\n";
+        await RotateAsync(_cluster.Files.Write("first", "10.1.0.0/16"));
+        await _cluster.ApplyAsync(2, Banned);
+        await _cluster.ApplyAsync(3, Banned);
+        var second = _cluster.Files.Write("second", "10.2.0.0/16");
+        await RotateAsync(second);
+        File.Delete(second);
+
+        Assert.True((await H1.Coordinator.RollBackAsync(null, _cluster.Options)).Ok);
+
+        Assert.Equal((2, "10.2.0.0/16"), (H2.Weight, $"{Assert.Single(H2.Services.Clients.Banned)}"));
+    }
+
+    [Fact]
+    public async Task Rollback_to_the_own_files_needs_the_flag_if_a_node_has_another_value()
+    {
+        await StartAsync();
+        await RestartAsync(H2, "6");
+
+        var error = await Assert.ThrowsAsync<RevisionException>(() => H1.Coordinator.RollBackAsync(0, _cluster.Options));
+
+        Assert.Contains("rollback --to 0 --variables", error.Message);
+        Assert.True((await H1.Coordinator.RollBackAsync(0, WithVariables)).Ok);
+    }
+
+    [Fact]
+    public async Task Automatic_rollback_undoes_the_value_of_the_change_that_it_watches()
+    {
+        await StartAsync();
+        await RestartAsync(H1, "6");
+        _cluster.StateOf = node => node.Weight == 6 ? ServiceState.Down : ServiceState.Served;
+
+        Assert.True((await _cluster.ApplyAsync(1, Line, _cluster.Options with { Variables = [Name] })).IsRolledBack);
+
         Assert.Equal([5, 5], _cluster.Weights);
     }
 
@@ -130,9 +223,14 @@ public sealed class VariableTests : IDisposable
 
     private async Task StartAsync()
     {
-        await RestartAsync(H1, "5");
-        await RestartAsync(H2, "5");
+        await RotateAsync("5");
         Assert.True((await _cluster.ApplyAsync(1, Line)).Ok);
+    }
+
+    private async Task RotateAsync(string value)
+    {
+        await RestartAsync(H1, value);
+        await RestartAsync(H2, value);
     }
 
     private async Task RestartAsync(RolloutCluster.Node node, string? value)

@@ -153,7 +153,7 @@ public sealed class ReleasedStateTests : IDisposable
         Assert.Equal(
             [("first", first, "", first), ("second", second, first, first)],
             store.History.Revisions.Select(each => (each.Comment, each.Id, each.Parent, each.Site)));
-        Assert.NotNull(store.Unpack(store.History.Previous!.Bundle));
+        Assert.NotNull(store.Unpack(new RollbackTargets(store.Versions, store.History).Find(default, false)!.Bundle));
     }
 
     [Theory]

@@ -44,6 +44,8 @@ internal static class ConfigPalette
         Optional("files", "yes: restore all files of that revision, even if they admit someone again.", "no", "yes");
     private static readonly Argument KeepFiles =
         Optional("keep-files", "yes: restore only the text, and keep the current version of every file.", "no", "yes");
+    private static readonly Argument RestoreVariables =
+        Optional("variables", "yes: also give the environment variables their earlier values.", "no", "yes");
     private static readonly Argument Base = ForEdit("base", "The digest of the version from which the draft began.");
     private static readonly Argument Draft = ForEdit("draft", "A file to read in place of another.");
     private static readonly Argument DraftContent = ForEdit("draft-content", "The draft in base64, if the node may not read its file.");
@@ -108,15 +110,19 @@ internal static class ConfigPalette
         },
         new("config", "rollback", PbmLevel.Admin, "Reverts all nodes to an earlier revision, to undo a change.",
             [
-                Optional("to", "The revision; 0 for each node's own file. Default: the previous one."),
+                Optional("to", "The revision; 0 for each node's own file. Default: the one before the last change."),
                 Files,
                 KeepFiles,
+                RestoreVariables,
                 DryRun,
                 Watch,
                 IfRevision,
                 AllowMinority,
             ],
-            run => CreateCoordinator(run).RollBackAsync(RevisionOf(run, "to"), ReadChangeOptions(run), ReadRollbackFiles(run)))
+            run => CreateCoordinator(run).RollBackAsync(
+                RevisionOf(run, "to"),
+                ReadChangeOptions(run) with { RestoresVariables = IsYes(run, RestoreVariables.Name) },
+                ReadRollbackFiles(run)))
         {
             ReplacesSettings = true,
             NeedsAuthentication = true,

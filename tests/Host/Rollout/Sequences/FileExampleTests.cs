@@ -204,6 +204,29 @@ public sealed class FileExampleTests
         Assert.Equal(expected, walk.InEffect);
     }
 
+    [Theory]
+    [InlineData("h2 keep")]
+    [InlineData("h2 keep 1")]
+    public async Task Rollback_that_keeps_the_files_reaches_the_deployment_before_many_updates_of_a_list(string step)
+    {
+        using var walk = await StartAsync(AccessUse.Banned);
+        await walk.RunAsync($"h1 apply, {string.Join(", ", Enumerable.Range(3, 7).Select(client => $"h1 reload 1 {client}"))}");
+        Assert.Contains("run haactors config rollback --to 1 --keep-files", (await walk.RunAsync("h2 rollback")).Text);
+
+        Assert.True((await walk.RunAsync(step)).Ok);
+
+        Assert.Equal(("1 9", 2), (walk.InEffect, walk.Site.Running[0].Weight));
+    }
+
+    [Fact]
+    public async Task Rollback_of_only_a_file_offers_the_last_deployment_if_there_is_one()
+    {
+        using var walk = await StartAsync(AccessUse.Allowed);
+
+        Assert.DoesNotContain("--keep-files", (await walk.RunAsync("h1 reload 1, h1 rollback")).Text);
+        Assert.Contains("--to 2 --keep-files", (await walk.RunAsync("h1 apply, h1 reload 1 3, h1 rollback")).Warning);
+    }
+
     [Fact]
     public async Task Rollback_to_the_own_files_names_a_node_whose_file_is_outdated()
     {

@@ -114,8 +114,8 @@ internal sealed class FileSite : IDisposable
     public Task<CommandResult> PublishAsync(Node node) =>
         RunAsync(node, () => node.Coordinator.Copies.ReplaceAsync(AccessFile, Cluster.Options));
 
-    public Task<CommandResult> RollBackAsync(Node node, int? to = null, bool withFiles = false) =>
-        RunAsync(node, () => node.Coordinator.RollBackAsync(to, Cluster.Options, withFiles ? RollbackFiles.Restore : default));
+    public Task<CommandResult> RollBackAsync(Node node, int? to = null, RollbackFiles files = default) =>
+        RunAsync(node, () => node.Coordinator.RollBackAsync(to, Cluster.Options, files));
 
     /// <summary>Runs <c>haactors edit FILE</c>.</summary>
     public Task<CommandResult> EditAsync(Node node, IEnumerable<Client> clients)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Host.Commands;
+using HaActors.Host.Revisions;
 
 namespace HaActors.Host.Tests.Rollout.Sequences;
 
@@ -53,7 +54,7 @@ internal sealed class FileWalk(AccessUse use, int size = 2) : IDisposable
         var options = Site.Cluster.Options;
         ImmutableArray<Client> clients = [.. words[2..].Select(Parse)];
         int? target = clients.IsEmpty ? null : clients[0].Id;
-        if (!clients.IsEmpty && words[1] is not ("edit" or "rollback" or "restore"))
+        if (!clients.IsEmpty && words[1] is not ("edit" or "rollback" or "restore" or "keep"))
             Site.WriteAccess(node, clients);
         if (words[1] == "stop")
             node.IsUp = false;
@@ -73,7 +74,8 @@ internal sealed class FileWalk(AccessUse use, int size = 2) : IDisposable
             "fetch" => await Site.FetchAsync(node),
             "edit" => await Site.EditAsync(node, clients),
             "rollback" => await Site.RollBackAsync(node, target),
-            "restore" => await Site.RollBackAsync(node, target, withFiles: true),
+            "restore" => await Site.RollBackAsync(node, target, RollbackFiles.Restore),
+            "keep" => await Site.RollBackAsync(node, target, RollbackFiles.Keep),
             _ => throw new ArgumentException(words[1], nameof(words)),
         };
     }
