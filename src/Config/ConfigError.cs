@@ -12,6 +12,9 @@ public sealed record ConfigError(string Path, string? Value, string Rule, string
     /// <summary>True for an error in a revision's copy, if this node's own file lacks it. A reload publishes that file.</summary>
     internal bool IsCorrectedHere { get; init; }
 
+    /// <summary>True if an unset variable has removed a guard. The last release refuses that too, so it has not run with it.</summary>
+    internal bool IsUnsetGuard { get; init; }
+
     /// <summary>Without the source: <c>PATH = VALUE: RULE</c>.</summary>
     internal string Text => (Path.Length, Value) switch
     {

@@ -65,7 +65,7 @@ internal sealed class EmptyGuards(ConfigReadContext reading)
         var cause = isOptional ? "is empty because its variable is not set" : "is empty";
         var remedy = key == Allow ? "delete the line, or write allow = [\"0.0.0.0/0\", \"::/0\"]" : "delete the line";
         var rule = $"{cause}, which would admit everyone. Give it a value. To admit everyone, {remedy}";
-        reading.FailUndecided($"{block.Path}.{key}", null, rule, value?.Source ?? block.Source);
+        reading.FailUndecided(new($"{block.Path}.{key}", null, rule, value?.Source ?? block.Source) { IsUnsetGuard = isOptional });
     }
 
     private static IEnumerable<ConfigObject> BlocksOf(ConfigValue? entries) =>

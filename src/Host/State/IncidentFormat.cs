@@ -14,19 +14,15 @@ internal sealed class IncidentFormat : StateFormat<Incident[]>
         JsonSerializer.SerializeToUtf8Bytes(
             new StoredIncidents(Version, value, RecordsUndecided: true), StateJson.Default.StoredIncidents);
 
-    public override Incident[] Decode(byte[] bytes) => RequireValid(Parse(bytes).Incidents, entry => entry?.IsValid() == true);
-
-    public override bool NeedsFile(Incident[] value) => value.Length > 0;
-
-    public static StoredIncidents Parse(byte[] bytes)
+    public override Incident[] Decode(byte[] bytes)
     {
         var stored = JsonSerializer.Deserialize(bytes, StateJson.Default.StoredIncidents);
         RequireVersion(stored?.Version, Version);
-        return stored!;
+        return RequireValid(stored!.Incidents, entry => entry?.IsValid() == true);
     }
+
+    public override bool NeedsFile(Incident[] value) => value.Length > 0;
 }
 
-/// <param name="RecordsUndecided">
-/// True if the writer keeps the record of <see cref="UndecidedSettings"/>. Every run rewrites this file, and release 0.12 drops the member.
-/// </param>
+/// <param name="RecordsUndecided">Always true. Release 0.13 would otherwise start with any <see cref="UndecidedSettings"/>.</param>
 internal sealed record StoredIncidents(int Version, Incident[] Incidents, bool RecordsUndecided = false);

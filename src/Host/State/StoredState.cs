@@ -67,21 +67,17 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
             : null;
     }
 
-    /// <summary>
-    /// Returns the keys of the undecided settings with which the node has run. Null if the last run here kept no such record.
-    /// </summary>
+    /// <summary>Returns the record of <see cref="UndecidedSettings"/>. Null if the node has only run releases that kept none.</summary>
     public static IReadOnlyCollection<string>? ReadUndecided(string? folder)
     {
+        string[] none = [UndecidedSettings.ReleaseLine];
         if (folder is null)
-            return [];
+            return none;
         var path = Path.Combine(folder, UndecidedFile);
-        var incidents = Path.Combine(folder, IncidentFile);
         if (!File.Exists(path))
-            return File.Exists(incidents) ? null : [];
-        if (IsFromRelease012(incidents))
-            return null;
+            return File.Exists(Path.Combine(folder, IncidentFile)) ? null : none;
         var format = new UndecidedFormat();
-        return TryDecode(path, format) is null ? format.Decode(File.ReadAllBytes(path)) : [];
+        return TryDecode(path, format) is null ? format.Decode(File.ReadAllBytes(path)) : none;
     }
 
     /// <summary>True if the node's last run was one of release 0.12, and the machine has not restarted since.</summary>
@@ -226,11 +222,6 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
         _onDispose.Clear();
         _folderLock?.Dispose();
     }
-
-    // The record of undecided settings is then left from a failed upgrade, or from before the node went back.
-    private static bool IsFromRelease012(string incidents) => File.Exists(incidents)
-        && TryDecode(incidents, new IncidentFormat()) is null
-        && !IncidentFormat.Parse(File.ReadAllBytes(incidents)).RecordsUndecided;
 
     private static string? TryDecode<T>(string path, StateFormat<T> format)
         where T : class

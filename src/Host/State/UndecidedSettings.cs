@@ -1,5 +1,6 @@
 using HaActors.Config;
 using HaActors.Config.Mailboxes;
+using HaActors.Net.Common;
 using HaActors.Net.Status;
 using Microsoft.Extensions.Logging;
 
@@ -13,6 +14,9 @@ namespace HaActors.Host.State;
 /// <param name="file">Null if the node has no state folder.</param>
 internal sealed partial class UndecidedSettings(StateFile<IReadOnlyCollection<string>>? file, NodeProblems problems, ILogger logger)
 {
+    /// <summary>A line of the record. The last release takes it for a key, and therefore drops it at each start.</summary>
+    public const string ReleaseLine = $"written after release {UnsupportedReleases.Oldest}";
+
     private IReadOnlyCollection<string>? _stored = file?.Load();
     private IReadOnlyCollection<string> _reported = [];
 
@@ -21,7 +25,10 @@ internal sealed partial class UndecidedSettings(StateFile<IReadOnlyCollection<st
     {
         if (read.Undecided.IsEmpty || StoredState.ReadUndecided(stateFolder) is not { } known)
             return read;
-        return read.RefuseUndecided(setting => known.Contains(setting.Path) || read.IsFromRevision(setting));
+        // The last release has not recorded the settings that only this one refuses.
+        var isComplete = known.Contains(ReleaseLine);
+        return read.RefuseUndecided(
+            setting => known.Contains(setting.Path) || read.IsFromRevision(setting) || !(isComplete || setting.IsUnsetGuard));
     }
 
     public void Update(ConfigResult running)
@@ -42,10 +49,11 @@ internal sealed partial class UndecidedSettings(StateFile<IReadOnlyCollection<st
         }
 
         _reported = keys;
-        if (_stored?.SequenceEqual(keys) == true)
+        string[] lines = [ReleaseLine, .. keys];
+        if (_stored?.SequenceEqual(lines) == true)
             return;
-        _stored = keys;
-        _ = file?.SaveAsync(keys);
+        _stored = lines;
+        _ = file?.SaveAsync(lines);
     }
 
     [LoggerMessage(LogLevel.Warning, "this setting blocks reloads and upgrades until you decide: {Error}")]

@@ -18,6 +18,8 @@ public sealed class UndecidedSettingsTests : IDisposable
 
     private const string First = "ha.services.a.allow = []\n", Second = "ha.services.b.allow = []\n";
 
+    private const string RecordOfTheLastRelease = "haactors-undecided 1\n";
+
     private readonly TempFiles _files = new();
 
     public void Dispose() => _files.Dispose();
@@ -30,10 +32,12 @@ public sealed class UndecidedSettingsTests : IDisposable
         Assert.Null(UndecidedSettings.RefuseNew(Read(First), stateFolder: null).Settings);
     }
 
-    [Fact]
-    public void Node_of_the_last_release_starts_with_a_warning_and_only_with_the_same_settings()
+    [Theory]
+    [InlineData("incidents.json", "")]
+    [InlineData("undecided", RecordOfTheLastRelease)]
+    public void Node_of_an_earlier_release_starts_with_a_warning_and_only_with_the_same_settings(string file, string content)
     {
-        _files.Write("incidents.json", "");
+        _files.Write(file, content);
 
         Assert.Equal(["ha.services.a.allow"], Start(First));
         Assert.Null(Start(First + Second));
@@ -55,16 +59,23 @@ public sealed class UndecidedSettingsTests : IDisposable
     public void Node_that_has_run_the_last_release_again_starts_with_a_warning()
     {
         Assert.Equal([], Start(""));
-        _files.Write("incidents.json", """{"version":1,"incidents":[]}""");
+        _files.Write("undecided", RecordOfTheLastRelease);
 
         Assert.Equal(["ha.services.a.allow"], Start(First));
     }
 
     [Fact]
-    public void Incidents_of_this_release_admit_no_new_setting()
+    public void Variable_that_is_lost_with_the_upgrade_opens_nothing()
     {
-        Assert.Equal([], Start(""));
-        File.WriteAllBytes(Path.Combine(_files.Folder, "incidents.json"), new IncidentFormat().Encode([]));
+        _files.Write("undecided", RecordOfTheLastRelease);
+
+        Assert.Null(Start("ha.services.a.allow = ${?HA_TEST_UNSET}\n"));
+    }
+
+    [Fact]
+    public void Damaged_record_admits_no_setting()
+    {
+        _files.Write("undecided", "damaged");
 
         Assert.Null(Start(First));
     }
