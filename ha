@@ -219,13 +219,10 @@ build_earlier() {
     mkdir -p "$artifacts/earlier"
     tree=$(mktemp -d "$artifacts/earlier/tree.XXXXXX")
     git archive "$commit" | tar -x -C "$tree"
-    # This SDK also builds versions that ask for the .NET 10 SDK. Their node brings its own runtime, and pbm rolls forward.
-    cp global.json "$tree"
-    sed -i 's/#^10\\\.0/#^11\\.0/' "$tree/ha"
     # Earlier versions prefer the packages wherever a registry serves them, but were tested only with their stand-ins. They would fail
     # on any advisory that was published since.
     env -u HA_PACKAGES -u HaAkkaVersion HaPackages=embedded HaHocon=embedded HaPetabridge=embedded RunAnalyzers=false NuGetAudit=false \
-        RollForward=Major "${@:2}" "$tree/ha" build </dev/null \
+        "${@:2}" "$tree/ha" build </dev/null \
         || { rm -rf "$tree"; die "commit $earlier could not be built"; }
     mkdir "$folder"
     mv "$tree/artifacts/app" "$tree/artifacts/bin" "$folder"

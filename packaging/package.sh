@@ -118,9 +118,8 @@ fi
 whole=haactors-$version-$architecture tarball=$artifacts/package/$whole.tar.gz
 rm -f "$artifacts"/package/haactors*"-$architecture.tar.gz"
 mkdir "$work/$whole"
-# SELinux labels a folder named bin as bin_t. Scripts that install earlier releases use the name haactors.
+# SELinux labels a folder named bin as bin_t.
 cp -al "$files" "$work/$whole/bin"
-ln -s bin "$work/$whole/haactors"
 cp -r LICENSE ./*.md docs hocon systemd packaging/{completion,debian/copyright,dns,firewalld,logrotate,man,needrestart} "$work/$whole/"
 tar --owner=0 --group=0 --mtime="@$SOURCE_DATE_EPOCH" --sort=name -C "$work" -czf "$tarball" "$whole"
 rm -rf "$work"

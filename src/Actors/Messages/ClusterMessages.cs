@@ -51,10 +51,6 @@ public static class ClusterMessages
         /// <summary>A hash of the sender's copy of the state set by operator commands.</summary>
         public long? IntentDigest { get; init; }
 
-        /// <summary>Always true. Release 0.12 would otherwise not wait for the sender to confirm a command.</summary>
-        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-        public bool HasBarrier { get; init; }
-
         /// <summary>All backends that have no usable server or no readable folder on the node.</summary>
         public ImmutableArray<string>? EmptyBackends { get; init; }
 
@@ -119,7 +115,7 @@ public static class ClusterMessages
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public ImmutableArray<string>? Stays { get; init; }
 
-        /// <summary>See <see cref="ConnectionRelay.Reserved"/>. Null from a node that would take such VIPs.</summary>
+        /// <summary>See <see cref="ConnectionRelay.Reserved"/>. Never null, or release 0.13 would withhold database sessions.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public ImmutableArray<ReservedVip>? Reserved { get; init; }
 
@@ -142,7 +138,7 @@ public static class ClusterMessages
         /// <summary><see cref="Net.Model.ConfigFingerprint.Hash"/> of its configuration.</summary>
         public string? ConfigHash { get; init; }
 
-        /// <summary><see cref="Net.Model.ConfigFingerprint.Access"/>. Null from release 0.12.</summary>
+        /// <summary><see cref="Net.Model.ConfigFingerprint.Access"/>.</summary>
         public string? AccessDigests { get; init; }
 
         /// <summary>A hash that identifies the node's <see cref="Catalog"/>.</summary>

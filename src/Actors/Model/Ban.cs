@@ -30,7 +30,7 @@ public sealed partial record Ban(string Network, long SetUnixMs, long EndUnixMs,
     /// </summary>
     public long KeptUnixMs { get; init; } = EndUnixMs;
 
-    /// <summary>The original <see cref="SetUnixMs"/> of an entry from <see cref="Repeat"/>; otherwise null.</summary>
+    /// <summary>The original <see cref="SetUnixMs"/> of an entry that release 0.13 has repeated; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? OriginalUnixMs { get; init; }
 
@@ -57,9 +57,6 @@ public sealed partial record Ban(string Network, long SetUnixMs, long EndUnixMs,
         && KeptUnixMs - SetUnixMs <= MaxDuration.TotalMilliseconds;
 
     public bool IsActive(DateTimeOffset now) => !IsRemoval && EndUnixMs > now.ToUnixTimeMilliseconds();
-
-    /// <summary>Returns the same ban with a later time, for release 0.12, which applies only a network's latest entry.</summary>
-    public Ban Repeat(long unixMs) => this with { SetUnixMs = unixMs, OriginalUnixMs = SinceUnixMs };
 
     // "FRONTEND: LIMIT, src …", which long names cut short.
     [GeneratedRegex(@"^([\w.-]+): (?:[^ ]+, src[ /]|(?<=^(?=.{100}$).*)[^ ]*(?: s?r?c?)?$)")]

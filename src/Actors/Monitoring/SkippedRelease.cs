@@ -14,11 +14,8 @@ internal static class SkippedRelease
     public static IEnumerable<StatusMessages.ProblemRow> Find(ClusterSnapshot snapshot) =>
         from node in snapshot.View.Nodes.Keys
         let report = snapshot.Reports.GetValueOrDefault(node)
-        where report is not null && IsTooOld(report.Release)
+        where UnsupportedReleases.Contains(report?.Release)
         let text = $"{node} runs {UnsupportedReleases.Name}, which this release does not support: operator commands, certificates "
             + $"and connections may be lost. Stop that node and upgrade it now, or go back and {UnsupportedReleases.Remedy}."
         select new StatusMessages.ProblemRow(ProblemKind.SkippedRelease, ProblemSeverity.Warning, text, "") { Nodes = [node] };
-
-    // The first releases report no version.
-    private static bool IsTooOld(string? release) => release is null || UnsupportedReleases.Contains(release);
 }

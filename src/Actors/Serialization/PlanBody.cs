@@ -26,10 +26,6 @@ internal sealed record PlanBody(
     /// <summary>See <see cref="Plan.MadeAt"/>.</summary>
     public long? MadeAt { get; init; }
 
-    /// <summary>Always true. Release 0.12 would otherwise misjudge takeovers.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool HasTerms { get; init; }
-
     public static PlanBody From(Plan plan)
     {
         var nodes = plan.Rankings.Values.SelectMany(ranking => ranking.Nodes).Distinct().Order(StringComparer.Ordinal).ToArray();
@@ -60,7 +56,6 @@ internal sealed record PlanBody(
         {
             Members = plan.Members?.ToArray(),
             MadeAt = plan.MadeAt,
-            HasTerms = true,
         };
     }
 

@@ -24,7 +24,7 @@ internal sealed record JoinRequirements(ImmutableArray<KnownMember> Members)
     /// <summary>The addresses of the VIPs.</summary>
     public ImmutableArray<string> Vips { get; init; } = [];
 
-    /// <summary>Always true. <c>join</c> refuses a node without it, also in release 0.12.</summary>
+    /// <summary>Always true. <c>join</c> refuses a node without it, also in release 0.13.</summary>
     public bool KeepsToken { get; init; }
 
     public static JoinRequirements Of(HostSettings settings, ImmutableArray<KnownMember> members) => new(members)

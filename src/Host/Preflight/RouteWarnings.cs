@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using HaActors.Net.Link.Routing;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
@@ -6,10 +5,10 @@ using HaActors.Net.Model.Vips;
 namespace HaActors.Host.Preflight;
 
 /// <summary>Finds the routes and rules of VIPs that would be missing, or whose effect depends on chance.</summary>
-internal static partial class RouteWarnings
+internal static class RouteWarnings
 {
     public static IEnumerable<string> Find(NodeConfiguration settings) =>
-        [.. FindMissingTables(settings), .. RuleWarnings.FindCompeting(settings.Vips), .. FindUnrestoredRoutes(settings)];
+        [.. FindMissingTables(settings), .. RuleWarnings.FindCompeting(settings.Vips)];
 
     public static IEnumerable<string> FindMissingTables(NodeConfiguration settings)
     {
@@ -22,20 +21,4 @@ internal static partial class RouteWarnings
                select $"ha.vips.{vip.Name}: {error}, so this machine would own the VIP without the routes and rules that name it. "
                    + "Add the name there, or write the table's number.";
     }
-
-    // An import before release 0.10 wrote them only into notify-master.
-    private static IEnumerable<string> FindUnrestoredRoutes(NodeConfiguration settings) =>
-        from vip in settings.Vips
-        where vip.Notify.Restore.IsEmpty
-        let commands = FindRouteCommands(vip).Replace(@"\", @"\\").Replace("\"", "\\\"")
-        where commands.Length > 0
-        select $"ha.vips.{vip.Name}.notify-master adds routes, which may stay lost after another program removes the VIP. "
-            + $"Add: ha.vips.{vip.Name}.notify-restore = [\"/bin/sh\", \"-c\", \"{commands}\"]";
-
-    private static string FindRouteCommands(VipSettings vip) => vip.Notify.Master is ["/bin/sh", "-c", var script, ..]
-        ? string.Join("; ", ImportedRoute().Matches(script).Select(match => match.Value))
-        : "";
-
-    [GeneratedRegex(@"ip (-6 |)route del ([^;]+) 2>/dev/null \|\| true; ip \1route prepend \2")]
-    private static partial Regex ImportedRoute();
 }

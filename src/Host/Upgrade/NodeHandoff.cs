@@ -91,7 +91,7 @@ internal sealed record NodeHandoff
     /// <summary>Returns why this program cannot take over, or null. The trial sees neither old workers nor a deleted program.</summary>
     public string? FindObstacle()
     {
-        var outdated = ProxyHandoff.FromJson(Proxy).Workers.Where(worker => !worker.PlacesUsers).ToList();
+        var outdated = ProxyHandoff.FromJson(Proxy).Workers.Where(worker => !worker.DeliversMail).ToList();
         if (Retained is null || outdated.Exists(worker => !worker.IsRetired))
             return DescribeTooOld("the running node");
         return outdated.Count == 0

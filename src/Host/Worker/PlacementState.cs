@@ -21,12 +21,10 @@ internal sealed class PlacementState(WorkerSet workers)
     }
 
     /// <inheritdoc cref="IDataPlane.CountMisplacedAsync"/>
-    public Task<int> CountAsync(PlacementOrder order) =>
-        SumAsync(worker => worker.CallOr(0, new WorkerRequest.CountMisplaced(Adapt(order, worker)!)));
+    public Task<int> CountAsync(PlacementOrder order) => SumAsync(worker => worker.CallOr(0, new WorkerRequest.CountMisplaced(order)));
 
     /// <summary>Counts the deliveries that a move waits for.</summary>
-    public Task<int> CountMovedDeliveriesAsync() =>
-        SumAsync(worker => worker.DeliversMail ? worker.CallOr(0, new WorkerRequest.CountMovedDeliveries()) : 0);
+    public Task<int> CountMovedDeliveriesAsync() => SumAsync(worker => worker.CallOr(0, new WorkerRequest.CountMovedDeliveries()));
 
     public void Replay(WorkerProcess worker)
     {
@@ -44,13 +42,10 @@ internal sealed class PlacementState(WorkerSet workers)
         }
     }
 
-    private static PlacementOrder? Adapt(PlacementOrder? order, WorkerProcess worker) =>
-        worker.DeliversMail ? order : order?.ForRelease012();
-
     // A worker that cannot close its misplaced sessions is ended, which closes them.
     private static int Send(WorkerProcess worker, PlacementOrder? order)
     {
-        var closed = worker.CallOr(-1, new WorkerRequest.SetPlacement(Adapt(order, worker)));
+        var closed = worker.CallOr(-1, new WorkerRequest.SetPlacement(order));
         if (closed < 0)
             worker.Kill("did not accept the placement of mail users");
         return Math.Max(closed, 0);

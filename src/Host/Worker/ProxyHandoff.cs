@@ -56,16 +56,13 @@ public sealed record HeldWorker(int Id, int Generation, bool IsRetired, int Outp
 
     public bool HasTransparentSockets { get; init; }
 
-    /// <summary>Always true. After going back, release 0.12 would otherwise leave the idle streams of this worker open.</summary>
-    public bool ClosesIdleStreams { get; init; }
-
-    /// <summary>False for a worker of a release before 0.12, which prevents the upgrade.</summary>
+    /// <summary>Always true. Release 0.13 refuses to take over a worker without it.</summary>
     public bool PlacesUsers { get; init; }
 
     /// <inheritdoc cref="WorkerProcess.Deadline"/>
     public long? Deadline { get; init; }
 
-    /// <summary>False for a worker of release 0.12, which knows neither LMTP, nor holds, nor the hash without the domain.</summary>
+    /// <summary>False for a worker of a release before 0.13, which prevents the upgrade.</summary>
     public bool DeliversMail { get; init; }
 }
 

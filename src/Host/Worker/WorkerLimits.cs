@@ -68,9 +68,8 @@ internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> c
         }
     }
 
-    // A peer that has gone back to release 0.12 passes on the tracked rates of its old worker.
     public Task<bool> TryMergeCountsAsync(LimitCountBatch batch) =>
-        control.RunAsync(() => batch.IsTracked || (current()?.CallOr(false, new WorkerRequest.MergeCounts(batch)) ?? false));
+        control.RunAsync(() => current()?.CallOr(false, new WorkerRequest.MergeCounts(batch)) ?? false);
 
     public async Task<List<(string Frontend, LimitSettings Limit)>> SweepCountsAsync() =>
     [

@@ -53,9 +53,6 @@ internal sealed partial class WorkerProcess : IDisposable
     /// <summary>The <see cref="Environment.TickCount64"/> at which an old worker is stopped despite its sessions; null for never.</summary>
     public long? Deadline { get; set; }
 
-    /// <inheritdoc cref="HeldWorker.DeliversMail"/>
-    public bool DeliversMail { get; private init; } = true;
-
     /// <summary>True once it has closed its listeners.</summary>
     public bool IsRetired { get; private set; }
 
@@ -106,7 +103,6 @@ internal sealed partial class WorkerProcess : IDisposable
         new(ChildProcess.Adopt(held.Id, held.Output), held.Control, held.Lifeline, held.Generation, logger)
         {
             IsRetired = held.IsRetired,
-            DeliversMail = held.DeliversMail,
             Build = held.Build,
             HasTransparentSockets = held.HasTransparentSockets,
             Deadline = held.Deadline,
@@ -143,10 +139,9 @@ internal sealed partial class WorkerProcess : IDisposable
 
     public HeldWorker Hold() => new(Id, Generation, IsRetired, (int)_child.Output.Handle, _control, _lifeline)
     {
-        DeliversMail = DeliversMail,
+        DeliversMail = true,
         Build = Build,
         HasTransparentSockets = HasTransparentSockets,
-        ClosesIdleStreams = true,
         PlacesUsers = true,
         Deadline = Deadline,
     };

@@ -188,7 +188,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
     private bool IsInternal(PathWalk walk, PathEntry root, PathEntry entry) =>
         InternalFolders.Find(walk, root, Folder)?.Contain(entry) == true;
 
-    // Fields at the end are left out if they are empty, as in release 0.12.
+    // Fields at the end are left out if they are empty.
     private string[] ListLaterFields()
     {
         string[] pages = [Folder.PageExtension, Folder.NotFoundPage];

@@ -25,8 +25,6 @@ public sealed partial class ConnectionRelay
     /// <summary>The VIPs that this node does not take, although their owner sends no adverts.</summary>
     public ImmutableArray<ReservedVip> Reserved { get; private set; } = [];
 
-    private bool DoesPeerKeepDatabases => _peers.Members.Any(member => member.KeepsDatabases);
-
     private DatabaseSessions Databases => LazyInitializer.EnsureInitialized(
         ref _databases, () => new DatabaseSessions(network, time, _gate, OnDatabasesChanged, logger));
 

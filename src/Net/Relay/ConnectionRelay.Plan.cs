@@ -17,7 +17,6 @@ public sealed partial class ConnectionRelay
         return new RelayPlan(links, [.. HeldVips], [.. moved])
         {
             DatabasePorts = Databases.Ports,
-            WithholdsDatabases = DoesPeerKeepDatabases,
             LastResorts = _lastResorts,
             Sole = _soleVips,
             HttpBinds = _http.Binds,

@@ -140,7 +140,7 @@ public sealed partial class ConnectionRelay(
         lock (_gate)
         {
             var before = ObserveAll();
-            var facts = (_peers.IsEmpty, _peers.DoAllMembersRelay, DoesPeerKeepDatabases);
+            var facts = (_peers.IsEmpty, _peers.DoAllMembersRelay);
             var comparesOthers = !cluster.Compared.SetEquals(_cluster.Compared);
             var claims = ListClaims();
             _cluster = cluster;
@@ -150,7 +150,7 @@ public sealed partial class ConnectionRelay(
             WatchDatabases();
             if (!claims.SequenceEqual(ListClaims()))
                 PublishProofs();
-            if (facts != (_peers.IsEmpty, _peers.DoAllMembersRelay, DoesPeerKeepDatabases) || !before.SequenceEqual(ObserveAll())
+            if (facts != (_peers.IsEmpty, _peers.DoAllMembersRelay) || !before.SequenceEqual(ObserveAll())
                 || !_soleVips.SetEquals(FindSoleVips()) || _links.Any(link => AbortUselessDrains(link, Observe(link))) || comparesOthers)
             {
                 Apply();

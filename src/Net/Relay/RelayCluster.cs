@@ -48,9 +48,6 @@ public sealed record RelayMember(
     /// <summary>See <see cref="ConnectionRelay.DatabaseVips"/>.</summary>
     public ImmutableArray<string> Databases { get; init; } = [];
 
-    /// <summary>True if it keeps the sessions of a database when their VIP moves away, as release 0.12 does.</summary>
-    public bool KeepsDatabases { get; init; }
-
     /// <summary>The VIPs that it keeps during its pause.</summary>
     public ImmutableArray<string> Stays { get; init; } = [];
 

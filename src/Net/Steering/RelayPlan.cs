@@ -27,9 +27,6 @@ public sealed record RelayPlan(ImmutableArray<RelayLink> Links, ImmutableArray<V
     /// <inheritdoc cref="Model.DatabasePorts.Of"/>
     public ImmutableDictionary<string, DatabasePorts> DatabasePorts { get; init; } = [];
 
-    /// <summary>True if the owner must not relay the sessions of a database, because a peer would continue them.</summary>
-    public bool WithholdsDatabases { get; init; }
-
     /// <summary>Null without HTTP/3.</summary>
     public QuicRouting? Quic { get; init; }
 

@@ -221,8 +221,6 @@ internal sealed class RelayScript
         _rules.AddChain($"find{n}");
         if (present.Length == 0)
             _rules.AddRule($"find{n}", $"{Ip} daddr != @resorts{n} {_rules.IsOriginal} goto direct{n}");
-        foreach (var isDatabase in _plan.WithholdsDatabases ? MatchDatabases(link) : [])
-            _rules.AddRule($"find{n}", $"{isDatabase} {Ip} daddr != @moved {_rules.IsOriginal} goto direct{n}");
 
         // A flow whose SYN has just arrived is local even without a socket, as with SYN cookies. The sentinel also takes a socket in
         // TIME_WAIT for the connection, although the client may have reused its port on another node; the socket expression does not.

@@ -53,7 +53,7 @@ internal sealed class ConnectionLeases(RateTable others)
         {
             var open = _open.GetCount(source);
             if (open != sent || (isRenewal && open > 0))
-                leases.Add((source, new IntervalCount(open, now, now)));
+                leases.Add((source, new IntervalCount(open, now)));
             if (open == 0)
                 _leased.Remove(source);
             else

@@ -11,12 +11,8 @@ internal struct RateInterval : ISlabItem
     public const int MaxOrigins = 1 << 10;
     public const int IdMask = (1 << 9) - 1;
 
-    /// <summary>The <see cref="Spread"/> of a whole period.</summary>
-    public const int FullSpread = (1 << 4) - 1;
-
     private const int OriginShift = 40;
     private const int IdShift = 50;
-    private const int SpreadShift = 59;
     private const long ChangedBit = 1L << 63;
 
     public int Next;
@@ -24,10 +20,10 @@ internal struct RateInterval : ISlabItem
     private readonly uint _start;
     private long _bits;     // all but the start
 
-    public RateInterval(int origin, long id, long start, int spread = 0)
+    public RateInterval(int origin, long id, long start)
     {
         _start = (uint)start;
-        _bits = ((long)origin << OriginShift) | ((id & IdMask) << IdShift) | ((long)spread << SpreadShift);
+        _bits = ((long)origin << OriginShift) | ((id & IdMask) << IdShift);
     }
 
     /// <summary>The position of the worker in <see cref="RateOrigins"/>; 0 for this one.</summary>
@@ -38,9 +34,6 @@ internal struct RateInterval : ISlabItem
     /// wraps around.
     /// </summary>
     public readonly int Id => (int)(_bits >> IdShift) & IdMask;
-
-    /// <summary>The part of a period over which the amount is spread. Only release 0.12 sends counts with one.</summary>
-    public readonly int Spread => (int)(_bits >> SpreadShift) & FullSpread;
 
     public long Amount
     {
@@ -63,6 +56,8 @@ internal struct RateInterval : ISlabItem
         var age = (uint)now - _start;
         return age > uint.MaxValue - TimeSpan.MillisecondsPerMinute ? (int)age : age;
     }
+
+    public readonly IntervalCount ToCount(long now) => new(Amount, now - AgeAt(now));
 
     public readonly bool IsNewerThan(in RateInterval other) =>
         Id == other.Id ? Amount > other.Amount : ((Id - other.Id) & IdMask) <= IdMask / 2;

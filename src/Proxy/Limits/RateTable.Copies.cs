@@ -32,8 +32,8 @@ internal sealed partial class RateTable
         var id = _isLeased ? batch.Version : batch.Window;
         foreach (var (key, count) in batch.Unpack(now))
         {
-            var interval = Window.ToInterval(origin, id, count);
-            if (Window.GetTimeLeft(interval, now) <= 0 || count.Last < _clearedAt.GetValueOrDefault(key, _allClearedAt))
+            var interval = new RateInterval(origin, id, count.Start) { Amount = count.Amount };
+            if (Window.GetTimeLeft(interval, now) <= 0 || count.Start < _clearedAt.GetValueOrDefault(key, _allClearedAt))
                 continue;
             var shard = ShardOf(key);
             lock (shard.Lock)
@@ -81,7 +81,7 @@ internal sealed partial class RateTable
             var batch = (interval.Origin, interval.Id);
             if (!open.TryGetValue(batch, out var counts))
                 open[batch] = counts = [];
-            counts.Add((key, Window.ToCount(interval, now)));
+            counts.Add((key, interval.ToCount(now)));
             if (counts.Count < LimitCountBatch.MaxRecords)
                 continue;
             yield return CreateBatch(batch.Origin, batch.Id, version: 0, counts, now);

@@ -1,5 +1,3 @@
-using HaActors.Net.Traffic.Limits;
-
 namespace HaActors.Proxy.Limits;
 
 /// <summary>The arithmetic of a <see cref="RateTable"/>: which counts share an interval, and what an interval weighs as it ages.</summary>
@@ -21,28 +19,14 @@ internal readonly record struct RateWindow(long Period, bool Decays)
     /// <summary>How long a count has any weight.</summary>
     public long Lifetime => Decays ? 2 * Period : Period;
 
-    public long GetTimeLeft(in RateInterval interval, long now) => Lifetime + GetSpan(interval) - interval.AgeAt(now);
-
-    public RateInterval ToInterval(int origin, long id, IntervalCount count)
-    {
-        var spread = Math.Clamp((count.Last - count.First) * RateInterval.FullSpread / Period, 0, RateInterval.FullSpread);
-        return new RateInterval(origin, id, count.First, (int)spread) { Amount = count.Amount };
-    }
-
-    public IntervalCount ToCount(in RateInterval interval, long now)
-    {
-        var start = now - interval.AgeAt(now);
-        return new IntervalCount(interval.Amount, start, start + GetSpan(interval));
-    }
+    public long GetTimeLeft(in RateInterval interval, long now) => Lifetime - interval.AgeAt(now);
 
     public long Weigh(in RateInterval interval, long now)
     {
         var age = interval.AgeAt(now);
         if (age < Period)
             return interval.Amount;
-        if (Decays)
-            return interval.Amount * Math.Max(0, Lifetime - age) / Period;
-        return ToCount(interval, now).AmountAfter(now - Period);
+        return Decays ? interval.Amount * Math.Max(0, Lifetime - age) / Period : 0;
     }
 
     /// <summary>True if a new count belongs to the latest interval.</summary>
@@ -68,6 +52,4 @@ internal readonly record struct RateWindow(long Period, bool Decays)
         var first = start / Period * IdsPerPeriod;
         return latest is { } known && ((known - first) & RateInterval.IdMask) < IdsPerPeriod ? known + 1 : first;
     }
-
-    private long GetSpan(in RateInterval interval) => interval.Spread * Period / RateInterval.FullSpread;
 }

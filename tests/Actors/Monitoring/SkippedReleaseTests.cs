@@ -5,7 +5,6 @@ namespace HaActors.Actors.Tests.Monitoring;
 public sealed class SkippedReleaseTests
 {
     [Theory]
-    [InlineData(null, true)]
     [InlineData("0.3.0", true)]
     [InlineData("0.12.0", true)]
     [InlineData("0.13.0", false)]

@@ -50,8 +50,6 @@ public sealed class BanActorTests : ActorTest
 
         actor.Tell(ClientMessages.GetBans.Instance);
         Assert.Equal(remaining, Expect<ClientMessages.BanTable>().Rows.SingleOrDefault()?.Cause);
-        // Release 0.12 applies only the latest entry.
-        Assert.Equal(remaining, _store.Bans.MaxBy(ban => ban.SetUnixMs) is { IsRemoval: false } latest ? latest.Cause : null);
     }
 
     private IActorRef StartActor() => Start(BanActor.Props(Replication, Services.Bans, DataPlane.Guard.Bans, _store));

@@ -113,23 +113,12 @@ public sealed class RatePromiseTests
     {
         var table = new RateTable("www", Limit);
         long[] windows = [1_048_576, 1_048_575];
-        var counts = LimitCountBatch.Pack([(Client, new IntervalCount(1, 0, 0))], 0);
+        var counts = LimitCountBatch.Pack([(Client, new IntervalCount(1, 0))], 0);
 
         foreach (var window in windows)
             table.Merge(new LimitCountBatch("www", "r", table.Rule, Origin: 5, window, Version: 0, counts), 0);
 
         Assert.Equal(windows, table.ReadAll(() => 0).Select(batch => batch.Window).OrderDescending());
-    }
-
-    [Fact]
-    public void Steady_count_of_a_peer_with_release_0_12_expires_evenly()
-    {
-        var table = new RateTable("www", Limit);
-        var counts = LimitCountBatch.Pack([(Client, new IntervalCount(101, 0, Period))], Period);
-
-        table.Merge(new LimitCountBatch("www", "r", table.Rule, Origin: 5, Window: 0, Version: 0, counts), Period);
-
-        Assert.Equal(50, Replace(table, Period).Get(Client, Period + (Period / 2)));
     }
 
     private static int CountInPeriod(List<long> times, long now) => times.Count - 1 - times.FindLastIndex(time => time <= now - Period);

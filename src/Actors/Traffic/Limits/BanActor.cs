@@ -101,12 +101,7 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
     {
         if (!Apply(ban))
             return false;
-
-        var network = ban.Parsed!.Value;
-        var time = ban.SetUnixMs + 1;
-        if (_registry.FindLongest(network, Now) is { } longest && longest.Cause != ban.Cause && longest.EndUnixMs > time)
-            Apply(longest.Repeat(time));
-        Publish([.. _registry.Find(network).Where(each => each.SetUnixMs >= ban.SetUnixMs)]);
+        Publish([.. _registry.Find(ban.Parsed!.Value).Where(each => each.SetUnixMs >= ban.SetUnixMs)]);
         return true;
     }
 

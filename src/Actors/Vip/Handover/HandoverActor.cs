@@ -117,7 +117,6 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
             : null,
         Owned = [.. (report?.Owned ?? []).Where(owned => !owned.IsTentative).Select(owned => owned.Vip)],
         Databases = report?.Databases ?? [],
-        KeepsDatabases = report is { Reserved: null },
         Stays = report?.Stays ?? [],
         IsPaused = report is { IsPaused: true },
     };

@@ -13,7 +13,8 @@ namespace HaActors.Net.Traffic.Limits;
 /// <param name="Window">Identifies an interval among those of its origin and source; 0 for open connections.</param>
 /// <param name="Version">For open connections, it identifies the newer of two counts. Of two rates, the larger is the newer.</param>
 /// <param name="Counts">
-/// Little-endian records of 32 bytes: the source (16), the amount (8), and the age in milliseconds of the first (4) and last count (4).
+/// Little-endian records of 32 bytes: the source (16), the amount (8), and twice the age in milliseconds (4).
+/// Release 0.13 takes the second age for that of the last count.
 /// </param>
 public sealed record LimitCountBatch(
     string Frontend, string Limit, string Rule, long Origin, long Window, long Version, ReadOnlyMemory<byte> Counts)
@@ -41,8 +42,8 @@ public sealed record LimitCountBatch(
         {
             BinaryPrimitives.WriteUInt128LittleEndian(rest, source);
             BinaryPrimitives.WriteInt64LittleEndian(rest[16..], span.Amount);
-            BinaryPrimitives.WriteInt32LittleEndian(rest[24..], (int)Math.Clamp(now - span.First, 0, MaxAge));
-            BinaryPrimitives.WriteInt32LittleEndian(rest[28..], (int)Math.Clamp(now - span.Last, 0, MaxAge));
+            BinaryPrimitives.WriteInt32LittleEndian(rest[24..], (int)Math.Clamp(now - span.Start, 0, MaxAge));
+            rest[24..28].CopyTo(rest[28..]);
             rest = rest[RecordBytes..];
         }
 
@@ -60,6 +61,5 @@ public sealed record LimitCountBatch(
         BinaryPrimitives.ReadUInt128LittleEndian(record),
         new IntervalCount(
             Math.Clamp(BinaryPrimitives.ReadInt64LittleEndian(record[16..]), 0, IntervalCount.MaxAmount),
-            now - Math.Clamp(BinaryPrimitives.ReadInt32LittleEndian(record[24..]), 0, MaxAge),
-            now - Math.Clamp(BinaryPrimitives.ReadInt32LittleEndian(record[28..]), 0, MaxAge)));
+            now - Math.Clamp(BinaryPrimitives.ReadInt32LittleEndian(record[24..]), 0, MaxAge)));
 }

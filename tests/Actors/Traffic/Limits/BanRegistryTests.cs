@@ -59,7 +59,7 @@ public sealed class BanRegistryTests
             abuse with { SetUnixMs = now + 3, EndUnixMs = now + 500_000, Cause = "spam" },
             abuse with { SetUnixMs = now + 4, EndUnixMs = now + 700_000, Cause = "login" },
             abuse with { SetUnixMs = now + 5, EndUnixMs = now + 5, Cause = "login" },
-            abuse.Repeat(now + 6),
+            abuse with { SetUnixMs = now + 6, OriginalUnixMs = abuse.SetUnixMs },
         ];
         for (var seed = 0; seed < 100; seed++)
         {

@@ -104,16 +104,6 @@ public sealed class DatabaseSessionTests : IDisposable
         Assert.False(_engine.RelayProofs["v1"].IsReserved);
     }
 
-    [Fact]
-    public void Sessions_are_not_relayed_while_a_peer_would_continue_them()
-    {
-        Report(Member with { KeepsDatabases = true });
-        Assert.True(_kernel.Plan.WithholdsDatabases);
-
-        Report(Member);
-        Assert.False(_kernel.Plan.WithholdsDatabases);
-    }
-
     public void Dispose() => _relay.Dispose();
 
     private void Report(RelayMember member) => _relay.SetCluster(new RelayCluster([member], [], []));
