@@ -21,10 +21,8 @@ internal static class InstalledCommands
             return null;
         try
         {
-            var start =
-                new ProcessStartInfo(path, [CommandTable.Subcommand]) { RedirectStandardOutput = true, RedirectStandardError = true };
-            using var process = Process.Start(start)!;
-            return CommandTable.Parse(await process.StandardOutput.ReadToEndAsync().ConfigureAwait(false));
+            var output = await Process.RunAndCaptureTextAsync(path, [CommandTable.Subcommand]).ConfigureAwait(false);
+            return CommandTable.Parse(output.StandardOutput);
         }
         catch (Exception e) when (e is Win32Exception or JsonException)
         {

@@ -71,9 +71,7 @@ internal static class HandOverCommand
 
         try
         {
-            using var process = Process.Start(new ProcessStartInfo(stop[0], stop[1..]))!;
-            await process.WaitForExitAsync();
-            return process.ExitCode;
+            return (await Process.RunAsync(stop[0], stop[1..])).ExitCode;
         }
         catch (Win32Exception e)
         {

@@ -13,16 +13,12 @@ internal sealed record ProgramOutput(int? Status, string Text, string Errors)
     /// <param name="command">The absolute path of the program, and its arguments.</param>
     public static async Task<ProgramOutput> RunAsync(string[] command)
     {
-        using var process = new Process();
-        process.StartInfo = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true, RedirectStandardError = true };
         using var timeout = new CancellationTokenSource(Timeout);
         try
         {
-            process.Start();
-            var text = process.StandardOutput.ReadToEndAsync(timeout.Token);
-            var errors = process.StandardError.ReadToEndAsync(timeout.Token);
-            await process.WaitForExitAsync(timeout.Token);
-            return new ProgramOutput(process.ExitCode, await text, await errors);
+            var output = await Process.RunAndCaptureTextAsync(command[0], command[1..], timeout.Token);
+            timeout.Token.ThrowIfCancellationRequested();
+            return new ProgramOutput(output.ExitStatus.ExitCode, output.StandardOutput, output.StandardError);
         }
         catch (Win32Exception e)
         {
@@ -30,7 +26,6 @@ internal sealed record ProgramOutput(int? Status, string Text, string Errors)
         }
         catch (OperationCanceledException)
         {
-            process.Kill();
             return new ProgramOutput(null, "", $"{Path.GetFileName(command[0])} did not finish within {Timeout.TotalSeconds} s");
         }
     }

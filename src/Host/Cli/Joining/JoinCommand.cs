@@ -199,11 +199,10 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
     {
         if (InstalledPrograms.Find("systemctl") is not { } systemctl)
             return false;
-        using var process = Process.Start(systemctl, ["enable", "--now", "haactors"]);
-        await process.WaitForExitAsync();
-        if (process.ExitCode != 0 && Directory.Exists("/run/systemd/system"))
+        var status = await Process.RunAsync(systemctl, ["enable", "--now", "haactors"]);
+        if (status.ExitCode != 0 && Directory.Exists("/run/systemd/system"))
             throw new RevisionException("the service did not start; see journalctl -u haactors. No new token is needed to start it again.");
-        return process.ExitCode == 0;
+        return status.ExitCode == 0;
     }
 
     private async Task WaitUntilServingAsync(HostSettings settings, int members)

@@ -61,9 +61,7 @@ internal sealed class LeaveCommand(string file, string stateFolder, TextReader? 
     // A failure does no harm, because the node refuses to start.
     private static async Task DisableServiceAsync()
     {
-        if (InstalledPrograms.Find("systemctl") is not { } systemctl)
-            return;
-        using var process = Process.Start(systemctl, ["disable", "--now", "haactors"]);
-        await process.WaitForExitAsync();
+        if (InstalledPrograms.Find("systemctl") is { } systemctl)
+            await Process.RunAsync(systemctl, ["disable", "--now", "haactors"]);
     }
 }

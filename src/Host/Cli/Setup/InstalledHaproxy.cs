@@ -27,18 +27,10 @@ internal static partial class InstalledHaproxy
     {
         try
         {
-            using var process = Process.Start(new ProcessStartInfo(program, "-v")
-            {
-                RedirectStandardInput = true,
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            })!;
-            var line = process.StandardOutput.ReadLineAsync();
-            var text = line.Wait(Timeout) ? line.Result : null;
-            process.Kill(entireProcessTree: true);
-            return Version.TryParse(VersionPattern().Match(text ?? "").Groups[1].Value, out var version) ? version : null;
+            var text = Process.RunAndCaptureText(program, ["-v"], Timeout).StandardOutput;
+            return Version.TryParse(VersionPattern().Match(text).Groups[1].Value, out var version) ? version : null;
         }
-        catch (Win32Exception)
+        catch (Exception e) when (e is Win32Exception or TimeoutException)
         {
             return null;
         }
