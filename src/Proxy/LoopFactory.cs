@@ -1,4 +1,5 @@
 using HaActors.Net.Certificates;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Broker;
 using HaActors.Proxy.Cache;
@@ -60,7 +61,8 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
         loop.Layers.Add(new HttpWorkspace(loop, _urls));
         loop.Layers.Add(new EncodingBuffer(2 * bufferSize));
         loop.Layers.Add(new SharedCompressors());
-        loop.Layers.Add(new RuleEnvironment(loop.Memory)
+        loop.Layers.Add(new PasswordChecks(loop));
+        loop.Layers.Add(new RuleEnvironment(loop.Memory, RouteRules.Source)
         {
             Rates = Limits.Tracked,
             GetBackend = name => loop.Backends.Get(name),

@@ -1,4 +1,4 @@
-using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Import.Tests;
@@ -156,7 +156,7 @@ public sealed class HaproxyFidelityTests
 
         var frontend = Assert.Single(import.AssertValid().Frontends);
         Assert.Equal("127.0.0.1:80", $"{Assert.Single(frontend.Binds)}");
-        Assert.True(frontend.ConnectionRules is [{ When: null, Action: HttpAction.Reject }, ..]);
+        Assert.True(frontend.ConnectionRules is [{ When: null, Action: RejectAction }, ..]);
         Assert.Contains(import.Warnings, warning => warning.Contains(ClosedFrontend.Notice, StringComparison.Ordinal));
     }
 
@@ -202,7 +202,7 @@ public sealed class HaproxyFidelityTests
     {
         var import = Import($"mode tcp\nuse_backend raw if {{ src 10.0.0.1 }}\n{rule}", "backend raw\nmode tcp\nserver b 10.0.10.5:22");
 
-        Assert.Equal(isClosed, import.AssertValid().Frontends.Single().ConnectionRules is [{ When: null, Action: HttpAction.Reject }, ..]);
+        Assert.Equal(isClosed, import.AssertValid().Frontends.Single().ConnectionRules is [{ When: null, Action: RejectAction }, ..]);
         Assert.Contains($"[changes behaviour] {rule}: not imported", string.Join('\n', import.Warnings));
     }
 
@@ -292,7 +292,7 @@ public sealed class HaproxyFidelityTests
                 server a 10.0.10.4:5432
             """);
 
-        Assert.True(import.AssertValid().Frontends.Single().ConnectionRules is [{ When: not null, Action: HttpAction.Reject }]);
+        Assert.True(import.AssertValid().Frontends.Single().ConnectionRules is [{ When: not null, Action: RejectAction }]);
         Assert.Empty(import.Warnings);
     }
 

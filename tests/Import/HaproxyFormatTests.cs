@@ -1,4 +1,5 @@
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 
 namespace HaActors.Import.Tests;
 
@@ -60,7 +61,7 @@ public sealed class HaproxyFormatTests
     }
 
     private static string HeaderValueOf(HttpRuleSettings http) =>
-        http.Rules.Concat(http.ResponseRules).Select(rule => rule.Action).OfType<HttpAction.SetHeader>().Single().Value;
+        http.Rules.Concat(http.ResponseRules).Select(rule => rule.Action).OfType<SetHeaderAction>().Single().Value;
 
     private static ImportRun Import(string frontend, string backend) => ImportRun.Of(haproxy: $"""
         frontend www

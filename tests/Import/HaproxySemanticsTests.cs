@@ -1,5 +1,6 @@
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
+using HaActors.Proxy.Actions;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Import.Tests;
@@ -169,10 +170,10 @@ public sealed class HaproxySemanticsTests
         Assert.Single(app.Http.ResponseRules);
         Assert.Equal(
             [
-                new HttpAction.Deny(403),
-                new HttpAction.SetHeader("X-Proto", "%[ssl_fc,iif(https,http)]"),
-                new HttpAction.SetPath("/v2%[path]"),
-                new HttpAction.AddHeader("X-Client", "%[src]"),
+                new DenyAction(403),
+                new SetHeaderAction("X-Proto", "%[ssl_fc,iif(https,http)]"),
+                new SetPathAction("/v2%[path]"),
+                new AddHeaderAction("X-Client", "%[src]"),
             ],
             api.Http.Rules.Select(rule => rule.Action));
         Assert.Empty(gone.Servers);
@@ -195,7 +196,7 @@ public sealed class HaproxySemanticsTests
             """);
 
         var rule = Assert.Single(Assert.Single(import.AssertValid().Backends).Http.Rules);
-        Assert.Equal(new HttpRule(null, new HttpAction.Deny(403)), rule);
+        Assert.Equal(new HttpRule(null, new DenyAction(403)), rule);
         Assert.Contains(
             import.Warnings,
             warning =>
@@ -367,7 +368,7 @@ public sealed class HaproxySemanticsTests
             """);
 
         Assert.Equal(
-            new HttpAction.SetHeader("X-Y", "a 'b' \"c\""),
+            new SetHeaderAction("X-Y", "a 'b' \"c\""),
             Assert.Single(Assert.Single(import.AssertValid().Frontends).Http!.ResponseRules).Action);
     }
 

@@ -163,8 +163,8 @@ public sealed class ServiceMap
         [.. AllServers.Where(each => IsAt(each.Server, text))];
 
     private static IEnumerable<string> FindLogins(BackendSettings backend) => backend.Http.Rules.Where(rule => rule.When is null)
-        .Select(rule => rule.Action).Append(backend.Http.Route?.Login).OfType<HttpAction.ForwardAuth>().Select(login => login.Backend)
-        .Distinct();
+        .Select(rule => rule.Action).Append(backend.Http.Route?.Login).Where(action => action is { IsLogin: true })
+        .SelectMany(login => login!.ListBackends()).Distinct();
 
     private static bool IsAt(ServerSettings server, string text) =>
         text.Equals(server.Address, StringComparison.OrdinalIgnoreCase)

@@ -51,7 +51,7 @@ internal sealed class MonitorRedirects(ServiceMap map, SiteSettings site)
     private static IEnumerable<object?> ListLogins(BackendSettings backend) =>
     [
         backend.Http.Route?.Login, backend.Http.Route?.Users,
-        .. backend.Http.Rules.Where(rule => rule.Action is HttpAction.ForwardAuth or HttpAction.BasicAuth),
+        .. backend.Http.Rules.Where(rule => rule.Action.IsLogin),
     ];
 
     // The proxy normalizes or refuses such a path, so its route would be a guess.

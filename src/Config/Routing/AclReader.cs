@@ -60,16 +60,7 @@ internal sealed partial class AclReader
                 throw new FormatException("a quote is not closed");
             foreach (Match map in MapFilePattern().Matches(line.Text))
                 reading.RecordList(line.Path, map.Groups[1].Value);
-            return parse(Record);
-
-            // The body of a response is sent as it is, so it may have any encoding.
-            void Record(string file)
-            {
-                if (Regex.IsMatch(line.Text, $@"\sfile\s+[""']?{Regex.Escape(file)}"))
-                    reading.RecordFile(line.Path, file);
-                else
-                    reading.RecordList(line.Path, file);
-            }
+            return parse(file => reading.RecordList(line.Path, file));
         });
 
     /// <summary>In an offline check, replaces each unavailable file by an empty one, so that the rest of the line is validated.</summary>
@@ -102,7 +93,7 @@ internal sealed partial class AclReader
     [GeneratedRegex(@",map(?:[-_](?:beg|end|str))?\(([^,()]+)")]
     private static partial Regex MapFilePattern();
 
-    // Finds the files of lists, responses, basic-auth and maps.
-    [GeneratedRegex("""(?<=\s(?:-f|file)\s+|^basic.auth\s+(?=\S*/))(?:"[^"]*"|'[^']*'|\S+)|(?<=,map(?:[-_](?:beg|end|str))?\()[^,()]+""")]
+    // Finds the files of lists and maps.
+    [GeneratedRegex("""(?<=\s-f\s+)(?:"[^"]*"|'[^']*'|\S+)|(?<=,map(?:[-_](?:beg|end|str))?\()[^,()]+""")]
     private static partial Regex FilePattern();
 }

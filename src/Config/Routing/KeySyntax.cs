@@ -1,3 +1,4 @@
+using HaActors.Net.Model;
 using HaActors.Proxy.Rules;
 
 namespace HaActors.Config.Routing;

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using HaActors.Config.Syntax;
+using HaActors.Proxy.Actions;
 
 namespace HaActors.Config.Routing;
 
@@ -8,9 +9,12 @@ namespace HaActors.Config.Routing;
 /// authentication rule is an error. Losing another rule is a warning, because the override may be intended. So is losing items of any
 /// other list to a second file.
 /// </summary>
-internal static partial class ReplacedRules
+internal static class ReplacedRules
 {
     private const int MaxShownItems = 10;
+
+    private static readonly Regex AuthKeyword =
+        new($@"(?:{string.Join('|', RuleAction.Keywords.Where(each => each.IsLogin).Select(each => each.Name.Replace("-", "[-_]")))})\b");
 
     public static IEnumerable<string> FindWarnings(ConfigText text, ConfigObject root) =>
         FindReassignments(text, root).Concat(DroppedDefaults.FindWarnings(text, root));
@@ -45,7 +49,7 @@ internal static partial class ReplacedRules
     /// <summary>Returns one error for each block that loses an authentication rule.</summary>
     public static IEnumerable<ConfigError> FindErrors(ConfigText text, ConfigObject root)
     {
-        if (!text.Files.Any(file => AuthKeywordPattern().IsMatch(file.Text)))
+        if (!text.Files.Any(file => AuthKeyword.IsMatch(file.Text)))
             yield break;
 
         var variables = ParseVariables(text);
@@ -63,7 +67,7 @@ internal static partial class ReplacedRules
         }
     }
 
-    private static bool IsAuthRule(string rule) => AuthKeywordPattern().Match(rule.TrimStart()) is { Success: true, Index: 0 };
+    private static bool IsAuthRule(string rule) => AuthKeyword.Match(rule.TrimStart()) is { Success: true, Index: 0 };
 
     private static bool Lacks(ConfigObject block, IEnumerable<string> rules) => rules.Except(TextsOf(block.Find("rules"))).Any();
 
@@ -113,7 +117,4 @@ internal static partial class ReplacedRules
         ConfigList list => list.Items.SelectMany(TextsOf),
         _ => [],
     };
-
-    [GeneratedRegex(@"(?:basic|forward)[-_]auth\b")]
-    private static partial Regex AuthKeywordPattern();
 }

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 
 namespace HaActors.Config.Routing;
 
@@ -13,8 +14,8 @@ internal static partial class RuleNotes
         {
             var (pattern, replacement) = rule.Action switch
             {
-                HttpAction.ReplacePath path => (path.Regex, path.With),
-                HttpAction.ReplaceHeader header => (header.Regex, header.With),
+                ReplacePathAction path => (path.Regex, path.With),
+                ReplaceHeaderAction header => (header.Regex, header.With),
                 _ => ("", ""),
             };
             var groups = DollarGroup().Matches(replacement)

@@ -13,7 +13,7 @@ internal static class RuleReader
     public static ImmutableArray<HttpRule> Read(Section section, string key, AclReader acls, RuleKind kind) =>
     [
         .. section.GetList(key).Select(acls.WithoutSkippedFiles)
-            .Select(line => acls.Parse(line, onFile => Parse(section, line, acls, kind, onFile))).OfType<HttpRule>(),
+            .Select(line => acls.Parse(line, _ => Parse(section, line, acls, kind))).OfType<HttpRule>(),
     ];
 
     /// <summary>Checks that a condition is available at a stage.</summary>
@@ -59,7 +59,7 @@ internal static class RuleReader
             throw new FormatException("always: not available in a site; its headers { NAME = TEXT } apply to all responses");
     }
 
-    private static HttpRule? Parse(Section section, ConfigScalar line, AclReader acls, RuleKind kind, Action<string> onFile)
+    private static HttpRule? Parse(Section section, ConfigScalar line, AclReader acls, RuleKind kind)
     {
         var words = RuleTokenizer.Scan(line.Text);
         var isAlways = words is [{ Value: "always" }, ..];
@@ -70,12 +70,9 @@ internal static class RuleReader
         }
 
         var at = RuleTokenizer.FindCondition(words);
-        var action = ActionTable.Parse(
-            new ActionSyntax([.. words[..at].Select(RuleTokenizer.TextOf)], kind, section.Reading.UserLists, onFile));
-        if (isAlways && action is HttpAction.Deny or HttpAction.Return or HttpAction.ReturnFile)
+        var action = new ActionSyntax([.. words[..at].Select(RuleTokenizer.TextOf)], kind, section.Reading, line.Path).Parse();
+        if (isAlways && action.Has(ActionTraits.Responds))
             throw new FormatException("always: not available with return or deny; error-files replaces the node's own error pages");
-        if (action is HttpAction.BasicAuth login)
-            UserListReader.AdviseOnHashes(section.Reading, RuleTokenizer.TextOf(words[1]), login.Users);
         var rule = new HttpRule(null, action)
         {
             Description = RuleSecrets.Hide(line.Path, line.Text, onlyKnownSecrets: false),

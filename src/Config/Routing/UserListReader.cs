@@ -40,10 +40,8 @@ internal static class UserListReader
     {
         if (file.Text.StartsWith('/') && reading.TrySkip(file.Text))
             return null;
-        var call = new ActionSyntax([], RuleKind.BackendRequest, reading.UserLists, read => reading.RecordList(file.Path, read));
-        var users = RuleErrors.ParseOrReport(reading, file, () => AuthActions.FindUserList(call, file.Text));
-        AdviseOnHashes(reading, file.Text, users);
-        return users;
+        var call = new ActionSyntax([], RuleKind.BackendRequest, reading, file.Path);
+        return RuleErrors.ParseOrReport(reading, file, () => call.ReadUsers(file.Text));
     }
 
     /// <param name="name">The file, or the name in <c>ha.userlists</c>.</param>

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using HaActors.Config.Sites;
 using HaActors.Config.Values;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 
 namespace HaActors.Config.Services;
 
@@ -25,7 +26,7 @@ internal sealed class ServiceBinder(NodeConfiguration settings, Interfaces inter
 
     private static IEnumerable<HttpRule> CreateRules(Service service)
     {
-        var reject = new HttpAction.Reject();
+        var reject = new RejectAction();
         if (!service.Denied.IsEmpty)
             yield return new HttpRule(service.Denied.ToCondition(), reject);
         if (service.Allowed is { } networks)

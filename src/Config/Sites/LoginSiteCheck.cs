@@ -1,5 +1,6 @@
 using HaActors.Config.Syntax;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 
 namespace HaActors.Config.Sites;
 
@@ -20,8 +21,12 @@ internal static class LoginSiteCheck
         var index = new SiteIndex([.. proxies.Select(site => site.Settings)]);
         foreach (var route in sites.SelectMany(site => site.Routes))
         {
-            if (route is not { Settings.Login.Host: { } host, LoginBackend: ConfigValue url } || index.Find(host) is not { } site)
+            if (route is not { Settings.Login: ForwardAuthAction { Host: { } host }, LoginBackend: ConfigValue url }
+                || index.Find(host) is not { } site)
+            {
                 continue;
+            }
+
             if (site.Hosts.Contains(host))
                 reading.Fail(url.Path, host, $"is a site of this configuration, {Remedy}", url.Source);
             // A name below a wildcard may lead to another machine.

@@ -48,14 +48,14 @@ internal static class PlainHttpCheck
         }
     }
 
-    private static bool IsLogin(HttpRule rule) => rule.Action is HttpAction.BasicAuth or HttpAction.ForwardAuth;
+    private static bool IsLogin(HttpRule rule) => rule.Action.IsLogin;
 
     private static bool HasLogin(HttpPoolSettings? backend) =>
         backend is not null && (backend.Route is { Users: not null } or { Login: not null } || backend.Rules.Any(IsLogin));
 
     private static IEnumerable<string> ListGuards(FrontendSettings frontend) =>
         from rule in frontend.Http!.Rules
-        where IsLogin(rule) || rule.Action is HttpAction.Deny or HttpAction.Return { Status: >= 400 }
+        where rule.Action.Refuses
         select rule.Description;
 
     // A wildcard site also serves the names below it that only client-auth lists.

@@ -39,7 +39,7 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
     private SiteSettings BindBackends(Site site)
     {
         var frontend = services.Frontends.FirstOrDefault(each => each.Name == site.Settings.Frontend);
-        var logins = site.Routes.Select(route => route.Settings.Login).OfType<HttpAction>().Select(login => new HttpRule(null, login));
+        var logins = site.Routes.Select(route => route.Settings.Login).OfType<HttpAction>().Select(each => new HttpRule(null, each));
         var identities = site.Routes.SelectMany(route => _backends[route.Path.Backend].Http.Rules).Concat(logins)
             .SelectMany(rule => rule.IdentityHeaders()).Distinct().ToList();
         var internalRoots = InternalPaths.ListRoots(site.Settings.Backends.Select(name => _backends[name]));
@@ -59,7 +59,8 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
             if (route.HasDefaultCodings && !IsWritten(route, "compression", "algo"))
                 named = WebDefaults.PreferBrotliCopies(named);
             _backends[route.Path.Backend] = WebDefaults.Apply(named, frontend, hasServerTimeout, HasBalance(route));
-            if (_backends.GetValueOrDefault(route.Settings.Login?.Backend ?? "") is { Servers: [var server, ..] } service)
+            var login = route.Settings.Login?.ListBackends().FirstOrDefault();
+            if (_backends.GetValueOrDefault(login ?? "") is { Servers: [var server, ..] } service)
                 _backends[service.Name] = service with { Title = $"login {server.Address}" };
             if (identities.Count > 0)
                 ChangeRoute(route.Path.Backend, settings => settings with { IdentityHeaders = [.. identities] });

@@ -1,6 +1,7 @@
 using HaActors.Config.Routing;
 using HaActors.Config.Syntax;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using static HaActors.Config.Syntax.BlockBuilder;
 
 namespace HaActors.Config.Sites;
@@ -86,7 +87,7 @@ internal sealed class SiteEntries(ConfigObject ha, List<Site> sites, ConfigReadC
             // A merged route stands in for its parent, so it needs the guards that are written under that backend's name.
             var written = route is { Path.Role: PathRole.Merged, Parent: { } parent } ? ha.Find(["backends", parent]) : null;
             AddBackend(name, route.Settings, written is ConfigObject own ? Customize(route.Backend, own, defaults: null) : route.Backend);
-            if (route.Settings.Login is { } login && route.LoginBackend is { } keys)
+            if (route.Settings.Login is ForwardAuthAction login && route.LoginBackend is { } keys)
                 backends.Set(login.Backend, From(keys).Set("server-failover", DefaultFailover));
         }
 

@@ -2,6 +2,7 @@ using HaActors.Config.Routing;
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using static HaActors.Config.Syntax.BlockBuilder;
 
 namespace HaActors.Config.Sites;
@@ -95,13 +96,13 @@ internal static class TargetReader
         var section = new Section(route.Reading, keys, defaults);
         string[] words = ["return", section.GetText("status"), section.GetText("type"), section.GetText("body")];
         section.RejectUnknownKeys();
-        var call = new ActionSyntax(words[^1].Length == 0 ? words[..2] : words, RuleKind.BackendRequest, route.Reading.UserLists, _ => { });
-        return RuleErrors.ParseOrReport(route.Reading, Derive(value, words[1]), () => ResponseActions.ParseReturn(call));
+        var call = new ActionSyntax(words[^1].Length == 0 ? words[..2] : words, RuleKind.BackendRequest);
+        return RuleErrors.ParseOrReport(route.Reading, Derive(value, words[1]), () => ReturnAction.Keyword.Parse(call));
     }
 
     /// <summary>Reads <c>forward-auth</c>. Returns null if there is none.</summary>
     /// <param name="backend">The keys of the backend of the login service.</param>
-    public static HttpAction.ForwardAuth? ReadLogin(Section route, out ConfigObject? backend)
+    public static ForwardAuthAction? ReadLogin(Section route, out ConfigObject? backend)
     {
         backend = null;
         var headers = route.GetList("forward-auth-headers").Select(header => header.Text);
@@ -117,8 +118,8 @@ internal static class TargetReader
         backend = new BlockBuilder(text).Set("servers", $"{url.Host}:{url.Port}").Set("check", new BlockBuilder(text).Set("type", "tcp"))
             .Set("tls", new BlockBuilder(text).Set("enabled", url.Scheme == "https" ? "on" : "off")).Build();
         string[] words = ["forward-auth", name, url.PathAndQuery, .. headers.Any() ? headers.Prepend("copy") : []];
-        var call = new ActionSyntax(words, RuleKind.BackendRequest, route.Reading.UserLists, _ => { });
-        var login = (HttpAction.ForwardAuth?)RuleErrors.ParseOrReport(route.Reading, text, () => AuthActions.ParseForwardAuth(call));
+        var call = new ActionSyntax(words, RuleKind.BackendRequest);
+        var login = (ForwardAuthAction?)RuleErrors.ParseOrReport(route.Reading, text, () => ForwardAuthAction.Keyword.Parse(call));
         if (login is null || url.HostNameType is UriHostNameType.IPv4 or UriHostNameType.IPv6)
             return login;
         // With the visitor's host, a web server would respond from its default site, whose status 200 admits everyone.

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Config.Syntax;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 
 namespace HaActors.Config.Sites;
 
@@ -55,7 +56,7 @@ internal sealed class UnreachableRules(NodeConfiguration services, ConfigObject 
         var sites = new SiteIndex(frontend.Http!.Sites);
         foreach (var (rule, line) in Pair(frontend.Http.Rules, root.Find(["ha", "frontends", frontend.Name, "rules"])))
         {
-            if (rule.Action is not HttpAction.UseBackend)
+            if (!rule.Action.Has(ActionTraits.SelectsBackend))
                 continue;
             var site = FindRequiredHosts(rule.When)?.Select(sites.Find).FirstOrDefault(found => found is not null);
             var testsHost = rule.When?.Leaves.OfType<HttpCondition.Text>().Any(IsHostTest) == true;
@@ -81,11 +82,8 @@ internal sealed class UnreachableRules(NodeConfiguration services, ConfigObject 
                 && !hosts.Exists(host => MayServe(site, host));
             Record(line, rule, ended ?? (isForOthers ? $"never applies, because its host is not a name of site {site.Name}" : null));
             mayChangeHost |= SetsHost(rule);
-            if (rule is { When: null, Action: HttpAction.Allow or HttpAction.Deny or HttpAction.Redirect }
-                or { When: null, Action: HttpAction.Return or HttpAction.ReturnFile })
-            {
+            if (rule.When is null && rule.Action.Has(ActionTraits.Responds | ActionTraits.Exempts))
                 ended ??= $"never applies, because it follows \"{rule.Description}\", which has no condition";
-            }
         }
 
         foreach (var (rule, line) in Pair(http.ResponseRules, block.Find("response-rules")))
@@ -93,7 +91,7 @@ internal sealed class UnreachableRules(NodeConfiguration services, ConfigObject 
     }
 
     private static bool SetsHost(HttpRule rule) =>
-        ((rule.Action as HttpAction.SetHeader)?.Name ?? (rule.Action as HttpAction.ReplaceHeader)?.Name)?.ToLowerInvariant() == "host";
+        (rule.Action.ReplacedHeader ?? (rule.Action as ReplaceHeaderAction)?.Name)?.ToLowerInvariant() == "host";
 
     private static IEnumerable<(HttpRule Rule, ConfigValue Line)> Pair(ImmutableArray<HttpRule> rules, ConfigValue? lines) =>
         rules.Zip(SiteEntries.ItemsOf(lines));

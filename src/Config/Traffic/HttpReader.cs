@@ -69,7 +69,8 @@ internal static class HttpReader
             RequestCaptures = CaptureReader.Read(section, "capture-request-headers"),
             ResponseCaptures = CaptureReader.Read(section, "capture-response-headers"),
         });
-        if (!settings.RulesSeeChanges && settings.Rules.Concat(settings.ResponseRules).Any(rule => rule.Action is HttpAction.SetVariable))
+        if (!settings.RulesSeeChanges
+            && settings.Rules.Concat(settings.ResponseRules).Any(rule => rule.Action.Has(ActionTraits.SetsVariable)))
         {
             section.Reading.Fail(section.Find("rules")!,
                 "set-var needs rules-see-changes = true, otherwise later rules cannot read the variable");

@@ -4,6 +4,7 @@ using HaActors.Config.Routing;
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Rules;
 
 namespace HaActors.Config.Traffic;
@@ -167,7 +168,7 @@ internal static class LimitReader
         ["log"] => new LimitAction.Log(),
         ["reject"] => new LimitAction.Reject(),
         ["deny"] => new LimitAction.Deny(429),
-        ["deny", var status] => new LimitAction.Deny(ResponseActions.ParseErrorStatus(status)),
+        ["deny", var status] => new LimitAction.Deny(DenyAction.ParseStatus(status)),
         ["tarpit", var time] => new LimitAction.Tarpit(ParseDuration(time, TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(1))),
         ["ban", var time] => new LimitAction.Ban(ParseDuration(time, TimeSpan.FromSeconds(1), TimeSpan.FromDays(365))),
         _ => throw new FormatException(ThenSyntaxMessage),

@@ -32,11 +32,7 @@ internal static class BackendReferences
 
     private static IEnumerable<(string Path, string Backend)> Of(HttpRule rule, string path)
     {
-        if (rule.Action is HttpAction.UseBackend use)
-            yield return (path, use.Backend);
-        if (rule.Action is HttpAction.ForwardAuth login)
-            yield return (path, login.Backend);
-        foreach (var backend in FindInCondition(rule.When))
+        foreach (var backend in rule.Action.ListBackends().Concat(FindInCondition(rule.When)))
             yield return (path, backend);
     }
 

@@ -28,7 +28,8 @@ internal sealed class FrontendValidator(ConfigValidationContext context)
         var rules = frontends.Concat(backends)
             .SelectMany(owner => owner.Http?.Rules.Concat(owner.Http.ResponseRules) ?? [], (owner, rule) => (owner.Path, Rule: rule))
             .ToList();
-        var tables = rules.Select(each => each.Rule.Action).OfType<HttpAction.TrackKey>().Select(track => track.Table).ToHashSet();
+        var tables = rules.Select(each => each.Rule.Action.Counter).Where(each => each is { HasHashes: true })
+            .Select(counter => counter!.Table).ToHashSet();
         foreach (var (path, rule) in rules)
         {
             foreach (var test in rule.When?.Leaves.OfType<HttpCondition.TrackedRate>().Where(test => !tables.Contains(test.Table)) ?? [])

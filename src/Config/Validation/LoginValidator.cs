@@ -63,7 +63,7 @@ internal sealed class LoginValidator(ConfigValidationContext context)
             context.Fail($"{path}.defer-accept", "true", $"{greetsFirst}: the node greets before the client sends");
         if (!frontend.ServerNames.IsEmpty)
             context.Fail($"{path}.server-names", "…", $"{greetsFirst}: the user's name selects the server");
-        if (frontend.ConnectionRules.Any(rule => rule.Action is HttpAction.UseBackend))
+        if (frontend.ConnectionRules.Any(rule => rule.Action.Has(ActionTraits.SelectsBackend)))
             context.Fail($"{path}.connection-rules", "use-backend", $"{greetsFirst}: the user's name selects the server");
         if (frontend.ConnectionRules.Any(rule => TestsFirstBytes(rule.When, startsWithTls: hasTls && !login.UsesStartTls)))
             context.Fail($"{path}.connection-rules", "…", $"{greetsFirst}: a rule tests data that clients send only after the greeting");
@@ -78,7 +78,7 @@ internal sealed class LoginValidator(ConfigValidationContext context)
             context.Fail($"{path}.accept-proxy", "true", rule);
         if (frontend.GreetingDelay > TimeSpan.Zero)
             context.Fail($"{path}.greeting-delay", context.TextOf($"{path}.greeting-delay"), rule);
-        if (frontend.ServiceProtocol is null && !frontend.ConnectionRules.Any(each => each.Action is HttpAction.Reject))
+        if (frontend.ServiceProtocol is null && !frontend.ConnectionRules.Any(each => each.Action.Refuses))
             context.Fail($"{path}.login.protocol", "lmtp", "has no login, so connection-rules needs \"reject unless { src NETWORK }\"");
     }
 

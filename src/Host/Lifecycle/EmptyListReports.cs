@@ -49,12 +49,11 @@ internal static class EmptyListReports
         var hasEmptyException = false;
         foreach (var rule in rules)
         {
-            var refuses = rule.Action is HttpAction.Deny or HttpAction.Reject or HttpAction.Return { Status: >= 400 };
-            if (rule.Action is HttpAction.BasicAuth { Users.Hashes.Count: 0 })
+            if (rule.Action.AdmitsNobody)
                 return true;
-            if (refuses && (rule.When is null ? hasEmptyException : ExemptsNobody(rule.When)))
+            if (rule.Action.Has(ActionTraits.Blocks) && (rule.When is null ? hasEmptyException : ExemptsNobody(rule.When)))
                 return true;
-            if (rule.Action is not HttpAction.Allow)
+            if (!rule.Action.Has(ActionTraits.Exempts))
                 continue;
             if (!MatchesNobody(rule.When))
                 return false;

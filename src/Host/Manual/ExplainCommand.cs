@@ -5,6 +5,7 @@ using HaActors.Config.Syntax;
 using HaActors.Host.Common;
 using HaActors.Net.Common;
 using HaActors.Net.Syntax;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Log;
 
 namespace HaActors.Host.Manual;
@@ -53,7 +54,7 @@ internal static class ExplainCommand
     {
         (string Kind, IEnumerable<SyntaxEntry> Entries)[] tables =
         [
-            ("condition", ConditionTable.Entries), ("action", ActionTable.Entries), ("variable", TemplateSyntax.Variables),
+            ("condition", ConditionTable.Entries), ("action", RuleAction.Keywords), ("variable", TemplateSyntax.Variables),
             ("converter", TemplateSyntax.Converters), ("log field", LogFormat.Variables),
         ];
         // A text condition can have a suffix for its kind of match, as in path-beg.

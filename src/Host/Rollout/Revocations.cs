@@ -17,9 +17,6 @@ internal sealed class Revocations(NodeConfiguration previous, NodeConfiguration 
     private static IEnumerable<HttpRule> ListRules(FrontendSettings frontend) =>
         frontend.ConnectionRules.Concat(frontend.Http?.Rules ?? []);
 
-    private static bool IsGuard(HttpRule rule) =>
-        rule.Action is HttpAction.Deny or HttpAction.Reject or HttpAction.BasicAuth or HttpAction.ForwardAuth;
-
     // A path that only one side has is compared with the entry that encloses it on the other.
     private static BackendSettings? Find(ServiceMap map, SitePath path) =>
         path.Includes.Prepend(path.Backend).Select(map.FindBackend).FirstOrDefault(backend => backend is not null);
@@ -68,9 +65,11 @@ internal sealed class Revocations(NodeConfiguration previous, NodeConfiguration 
 
     // A condition that differs may match more clients.
     private bool AddsGuards(IReadOnlyList<HttpRule> before, IReadOnlyList<HttpRule> after) =>
-        after.Any(rule => IsGuard(rule) && !before.Any(each => _comparer.AreEqual(each, rule)))
-        || (after.Any(IsGuard)
-            && before.Any(rule => rule.Action is HttpAction.Allow && !after.Any(each => _comparer.AreEqual(each, rule))));
+        after.Any(rule => rule.Action.Refuses && !before.Any(each => _comparer.AreEqual(each, rule)))
+        || (after.Any(rule => rule.Action.Refuses)
+            && before.Any(rule => rule.Action.Has(ActionTraits.Exempts) && !after.Any(each => _comparer.AreEqual(each, rule))));
+
+    private bool AddsRefusal(HttpAction? before, HttpAction? after) => after is { Refuses: true } && !_comparer.AreEqual(before, after);
 
     private bool Narrows(HttpPoolSettings before, HttpPoolSettings after)
     {
@@ -78,7 +77,7 @@ internal sealed class Revocations(NodeConfiguration previous, NodeConfiguration 
             return true;
         if (before.Route is not { } old || after.Route is not { } route)
             return false;
-        if (LocksOut(old.Users, route.Users) || (route.Login is not null && !_comparer.AreEqual(old.Login, route.Login)))
+        if (LocksOut(old.Users, route.Users) || AddsRefusal(old.Login, route.Login) || AddsRefusal(old.Response, route.Response))
             return true;
         if (route.Allowed is { } allowed && !_comparer.AreEqual(old.Allowed, allowed))
         {

@@ -193,7 +193,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         Revoke revoke => new() { Text = $"{Invitations?.Revoke(revoke.Id) ?? 0}" },
         Introduce introduce => Introductions.Respond(reloader.Members, introduce),
         StartFailed failed => ReportFailedStart(failed),
-        _ => RolloutResponse.Done,
+        Ping or UpgradeRequest => RolloutResponse.Done,
     };
 
     private static RolloutResponse DescribeHistory(RevisionHistory history, GetHistory request) => request.Digest == history.Digest

@@ -26,7 +26,7 @@ namespace HaActors.Host.Rollout;
 [JsonDerivedType(typeof(Commit), "commit")]
 [JsonDerivedType(typeof(End), "end")]
 [JsonDerivedType(typeof(StartFailed), "start-failed")]
-internal abstract record RolloutRequest
+internal closed record RolloutRequest
 {
     /// <summary>
     /// A request with a short timeout. It detects a node that does not support rollout requests, without the long wait that the other

@@ -10,11 +10,15 @@ public sealed record HttpRule(HttpCondition? When, HttpAction Action)
     /// <summary>The rule as written, with secrets hidden. It is only displayed and does not affect equality.</summary>
     public string Description { get; init; } = "";
 
-    /// <summary>True for a phase of a <see cref="RouteSettings"/>, which <see cref="HttpAction.Allow"/> does not skip.</summary>
+    /// <summary>True for a phase of a <see cref="RouteSettings"/>, which <c>allow</c> does not skip.</summary>
     public bool IsMandatory { get; init; }
 
     /// <summary>True for a response rule with <c>always</c>, which also changes the node's own responses.</summary>
     public bool IsAlways { get; init; }
+
+    /// <summary>True for a rule that takes part in the decision about access.</summary>
+    public bool DecidesAccess => Action.Refuses
+        || Action.Has(ActionTraits.Exempts | ActionTraits.FeedsGuards) || (Action.Has(ActionTraits.Responds) && !IsMandatory);
 
     public bool Equals(HttpRule? other) => other is not null && When == other.When && Action == other.Action && IsAlways == other.IsAlways;
 
@@ -24,17 +28,8 @@ public sealed record HttpRule(HttpCondition? When, HttpAction Action)
     /// The request headers in which this rule passes a verified identity to servers. Clients must not be able to set them. Headers that
     /// carry credentials are excluded, because they must reach the service that verifies them.
     /// </summary>
-    public IEnumerable<string> IdentityHeaders() => (Action switch
-    {
-        HttpAction.ForwardAuth auth => auth.Headers,
-        HttpAction.SetHeader set when ContainsUser(set.Value) => [set.Name],
-        HttpAction.AddHeader add when ContainsUser(add.Value) => [add.Name],
-        _ => [],
-    }).Where(name => name.ToLowerInvariant() is not ("authorization" or "cookie" or "host"));
-
-    /// <summary>The tests by which a <c>deny 429</c> enforces quotas. A request that exceeds one is refused as by a limit.</summary>
-    public IEnumerable<HttpCondition.TrackedRate> Quotas() =>
-        Action is HttpAction.Deny { Status: 429, IsAlwaysError: false } ? When?.Leaves.OfType<HttpCondition.TrackedRate>() ?? [] : [];
+    public IEnumerable<string> IdentityHeaders() =>
+        Action.ListIdentityHeaders().Where(name => name.ToLowerInvariant() is not ("authorization" or "cookie" or "host"));
 
     /// <summary>True if a template contains the authenticated user.</summary>
     public static bool ContainsUser(string template) => template.Replace('-', '_').Contains("%[auth_user", StringComparison.Ordinal);
@@ -60,7 +55,7 @@ public sealed record HttpRule(HttpCondition? When, HttpAction Action)
 [JsonDerivedType(typeof(TrackedRate), nameof(TrackedRate))]
 [JsonDerivedType(typeof(Connections), nameof(Connections))]
 [JsonDerivedType(typeof(Status), nameof(Status))]
-public abstract record HttpCondition
+public closed record HttpCondition
 {
     /// <summary>The leaf conditions of this expression.</summary>
     public IEnumerable<HttpCondition> Leaves => this switch
@@ -136,7 +131,7 @@ public abstract record HttpCondition
     public sealed record FirstBytes(bool IsClientHello) : HttpCondition;
 
     /// <summary>A condition on the data that a client in mode tcp sends first, decrypted if the frontend terminates TLS.</summary>
-    public abstract record Content : HttpCondition;
+    public closed record Content : HttpCondition;
 
     /// <summary>One of the values is at this byte offset (HAProxy <c>req.payload</c>).</summary>
     /// <param name="Values">Bytes in hexadecimal.</param>
@@ -153,19 +148,19 @@ public abstract record HttpCondition
     public sealed record Port(int First, int Last) : HttpCondition;
 
     /// <summary>
-    /// The client has made more than this many requests within the period, as counted by <see cref="HttpAction.Track"/> (HAProxy
+    /// The client has made more than this many requests within the period, as counted by <c>track-src</c> (HAProxy
     /// <c>src_http_req_rate</c>).
     /// </summary>
     public sealed record Rate(string Table, TimeSpan Period, int Above) : HttpCondition;
 
     /// <summary>
-    /// <see cref="HttpAction.TrackKey"/> has counted this request in the table, and its key has more than this many requests (HAProxy
+    /// A <c>track</c> rule has counted this request in the table, and its key has more than this many requests (HAProxy
     /// <c>sc_http_req_rate</c>).
     /// </summary>
     public sealed record TrackedRate(string Table, int Above) : HttpCondition;
 
     /// <summary>
-    /// The client has more than this many open connections, as counted by <see cref="HttpAction.Track"/> (HAProxy <c>src_conn_cur</c>).
+    /// The client has more than this many open connections, as counted by <c>track-src</c> (HAProxy <c>src_conn_cur</c>).
     /// </summary>
     public sealed record Connections(string Table, int Above) : HttpCondition;
 
@@ -193,7 +188,7 @@ public enum HttpSubject
     /// <summary>Each header with a given name, not split at commas (HAProxy <c>fhdr</c>).</summary>
     FullHeader,
 
-    /// <summary>A value stored by <see cref="HttpAction.SetVariable"/>.</summary>
+    /// <summary>A value stored by <c>set-var</c>.</summary>
     Variable,
 
     /// <summary>The server name in a TLS ClientHello. Connection rules in mode tcp only.</summary>
@@ -214,7 +209,7 @@ public enum HttpSubject
     /// <summary>Each query parameter with a given name.</summary>
     QueryParameter,
 
-    /// <summary>The user that <see cref="HttpAction.BasicAuth"/> has verified.</summary>
+    /// <summary>The user that <c>basic-auth</c> has verified.</summary>
     User,
 
     /// <summary>Each protocol that a TLS ClientHello offers (HAProxy <c>req.ssl_alpn</c>). Connection rules in mode tcp only.</summary>
@@ -253,140 +248,6 @@ public enum HttpMatch
 
     /// <summary>The text is an IP address in the network that the value names.</summary>
     Address,
-}
-
-/// <summary>
-/// The action of a rule. Strings may contain placeholders such as <c>%[src]</c> (<c>TextFormat</c>), and <c>%%</c>
-/// for a percent sign.
-/// </summary>
-[JsonDerivedType(typeof(UseBackend), nameof(UseBackend))]
-[JsonDerivedType(typeof(Allow), nameof(Allow))]
-[JsonDerivedType(typeof(Reject), nameof(Reject))]
-[JsonDerivedType(typeof(SetVariable), nameof(SetVariable))]
-[JsonDerivedType(typeof(Track), nameof(Track))]
-[JsonDerivedType(typeof(TrackKey), nameof(TrackKey))]
-[JsonDerivedType(typeof(Deny), nameof(Deny))]
-[JsonDerivedType(typeof(Return), nameof(Return))]
-[JsonDerivedType(typeof(ReturnFile), nameof(ReturnFile))]
-[JsonDerivedType(typeof(BasicAuth), nameof(BasicAuth))]
-[JsonDerivedType(typeof(ForwardAuth), nameof(ForwardAuth))]
-[JsonDerivedType(typeof(Redirect), nameof(Redirect))]
-[JsonDerivedType(typeof(RedirectToHttps), nameof(RedirectToHttps))]
-[JsonDerivedType(typeof(SetHeader), nameof(SetHeader))]
-[JsonDerivedType(typeof(AddHeader), nameof(AddHeader))]
-[JsonDerivedType(typeof(ReplaceHeader), nameof(ReplaceHeader))]
-[JsonDerivedType(typeof(DeleteHeader), nameof(DeleteHeader))]
-[JsonDerivedType(typeof(SetPath), nameof(SetPath))]
-[JsonDerivedType(typeof(ReplacePath), nameof(ReplacePath))]
-[JsonDerivedType(typeof(SetQuery), nameof(SetQuery))]
-public abstract record HttpAction
-{
-    /// <summary>Selects the backend. The first matching rule of this kind wins.</summary>
-    public sealed record UseBackend(string Backend) : HttpAction;
-
-    /// <summary>Skips all later rules except those that select a backend.</summary>
-    public sealed record Allow : HttpAction;
-
-    /// <summary>Aborts the connection without a response. Connection rules only.</summary>
-    public sealed record Reject : HttpAction;
-
-    /// <summary>Stores a string for later rules, including response rules (HAProxy <c>set-var</c>).</summary>
-    public sealed record SetVariable(string Name, string Value) : HttpAction;
-
-    /// <summary>
-    /// Counts the request or connection for the client's address in a table, over the given period (HAProxy <c>track-sc0 src</c>).
-    /// </summary>
-    /// <param name="Period">1 s-1 h.</param>
-    /// <param name="CountsAsConnection">True if a request counts as an open connection until its response ends.</param>
-    public sealed record Track(string Table, TimeSpan Period, bool CountsAsConnection = false) : HttpAction
-    {
-        /// <summary>The name under which HAProxy's socket shows the table; null for its own.</summary>
-        public string? StickTable { get; init; }
-
-        /// <summary>See <see cref="LimitSettings.Size"/>; null if the rule has none.</summary>
-        public int? Size { get; init; }
-
-        /// <summary>True if HAProxy's socket shows the rate as one of connections, although a request rule counts it.</summary>
-        public bool IsConnectionRate { get; init; }
-    }
-
-    /// <summary>Counts the request for a key in a table, over the given period (HAProxy <c>track-sc0</c>).</summary>
-    /// <param name="Key">See <see cref="StickKey.Text"/>.</param>
-    public sealed record TrackKey(string Table, TimeSpan Period, string Key) : HttpAction
-    {
-        /// <inheritdoc cref="Track.StickTable"/>
-        public string? StickTable { get; init; }
-
-        /// <summary>See <see cref="LimitSettings.Size"/>; null if the rule has none.</summary>
-        public int? Size { get; init; }
-    }
-
-    /// <summary>Responds with an error page.</summary>
-    /// <param name="IsAlwaysError">True if it counts for <c>http-err-rate</c> even as the refusal of a quota, as in HAProxy.</param>
-    public sealed record Deny(int Status, bool IsAlwaysError = false) : HttpAction;
-
-    /// <summary>Responds with the given body.</summary>
-    public sealed record Return(int Status, string ContentType, string Body) : HttpAction
-    {
-        /// <summary>Additional header lines, including their line endings.</summary>
-        public string Fields { get; init; } = "";
-
-        /// <summary>If the response has placeholders: its header lines, an empty line and its body, with one character per byte.</summary>
-        public string? Template { get; init; }
-    }
-
-    /// <summary>Responds with the content of a file.</summary>
-    /// <param name="Head">The status and headers. Its body is empty.</param>
-    public sealed record ReturnFile(Return Head, ImmutableArray<byte> Content) : HttpAction;
-
-    /// <summary>Responds with 401 unless the request has the password of one of the users (RFC 7617).</summary>
-    public sealed record BasicAuth(UserList Users, string Realm) : HttpAction;
-
-    /// <summary>
-    /// Sends the request head to a login service for authorization. A response other than 2xx is returned to the client, and the request is
-    /// not forwarded.
-    /// </summary>
-    /// <param name="Target">The path and query of the service.</param>
-    /// <param name="Headers">The headers to copy from a 2xx response to the request.</param>
-    public sealed record ForwardAuth(string Backend, RequestUrl Target, ImmutableArray<string> Headers) : HttpAction
-    {
-        /// <summary>The Host header for the service; null for that of the client.</summary>
-        public string? Host { get; init; }
-    }
-
-    /// <summary>Responds with a redirect.</summary>
-    /// <param name="Code">301, 302, 303, 307 or 308.</param>
-    public sealed record Redirect(int Code, string Location) : HttpAction;
-
-    /// <summary>Redirects to the same URL with HTTPS. Only a route has this action, so it is never serialized.</summary>
-    public sealed record RedirectToHttps(int Port) : HttpAction;
-
-    /// <summary>Replaces all headers of this name with one header.</summary>
-    public sealed record SetHeader(string Name, string Value) : HttpAction;
-
-    /// <summary>Adds a header after any existing ones of this name.</summary>
-    public sealed record AddHeader(string Name, string Value) : HttpAction;
-
-    /// <summary>
-    /// Replaces the whole value of each header of this name that matches a regular expression. The replacement syntax is that of
-    /// <see cref="ReplacePath"/> (HAProxy replace-header).
-    /// </summary>
-    public sealed record ReplaceHeader(string Name, string Regex, string With) : HttpAction;
-
-    /// <summary>Removes all headers of this name.</summary>
-    public sealed record DeleteHeader(string Name) : HttpAction;
-
-    /// <summary>Replaces the path. Parameters after a question mark come before the request's own.</summary>
-    public sealed record SetPath(string Path) : HttpAction;
-
-    /// <summary>
-    /// Like <see cref="SetPath"/>, if a regular expression matches in the path. In the replacement, <c>\0</c> is the match and
-    /// <c>\1</c> to <c>\9</c> are its groups (HAProxy replace-path).
-    /// </summary>
-    public sealed record ReplacePath(string Regex, string With) : HttpAction;
-
-    /// <summary>Replaces the query; the path stays (HAProxy set-query).</summary>
-    public sealed record SetQuery(string Query) : HttpAction;
 }
 
 /// <summary>Persistence by a cookie that names the server (HAProxy <c>cookie</c>).</summary>

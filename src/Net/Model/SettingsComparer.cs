@@ -68,7 +68,8 @@ public sealed class SettingsComparer
     {
         var generic = type.IsGenericType ? type.GetGenericTypeDefinition() : null;
         var isWrapper = generic == typeof(ImmutableArray<>) || generic == typeof(KeyValuePair<,>) || type.IsAssignableTo(typeof(ITuple));
-        if (type.IsArray || (!isWrapper && type.Assembly != typeof(SettingsComparer).Assembly))
+        var isSetting = type.Assembly == typeof(SettingsComparer).Assembly || type.IsAssignableTo(typeof(HttpAction));
+        if (type.IsArray || (!isWrapper && !isSetting))
             return null;
 
         var fields = new List<FieldInfo>();

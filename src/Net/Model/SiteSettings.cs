@@ -232,7 +232,7 @@ public sealed record RouteSettings(RouteTarget Target)
     public ImmutableArray<NetworkList> Denied { get; init; } = [];
 
     /// <summary>The login service that must admit each request, or null.</summary>
-    public HttpAction.ForwardAuth? Login { get; init; }
+    public HttpAction? Login { get; init; }
 
     /// <summary>The headers to set on requests, before the site's rules.</summary>
     public ImmutableArray<RouteHeader> RequestHeaders { get; init; } = [];

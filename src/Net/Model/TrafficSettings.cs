@@ -163,11 +163,8 @@ public sealed record FrontendSettings(
 
         foreach (var name in Http is null ? ServerNames : [])
             yield return name.Backend;
-        foreach (var rule in Http?.Rules ?? ConnectionRules)
-        {
-            if (((rule.Action as HttpAction.UseBackend)?.Backend ?? (rule.Action as HttpAction.ForwardAuth)?.Backend) is { } backend)
-                yield return backend;
-        }
+        foreach (var backend in (Http?.Rules ?? ConnectionRules).SelectMany(rule => rule.Action.ListBackends()))
+            yield return backend;
     }
 }
 

@@ -27,11 +27,9 @@ internal sealed class RateTableRegistry
     /// <summary>Lists the tables in which a configuration's rules count, each with the largest size that a rule gives it.</summary>
     public static List<LimitSettings> ListTables(ProxyConfiguration configuration)
     {
-        var actions = configuration.Frontends.SelectMany(frontend => frontend.ConnectionRules.Concat(frontend.Http?.Rules ?? []))
+        var all = configuration.Frontends.SelectMany(frontend => frontend.ConnectionRules.Concat(frontend.Http?.Rules ?? []))
             .Concat(configuration.Pools.Values.SelectMany(pool => pool.Http.Rules))
-            .Select(rule => rule.Action);
-        var all = actions.OfType<HttpAction.Track>().Select(track => (track.Table, track.Period, HasHashes: false, track.Size))
-            .Concat(actions.OfType<HttpAction.TrackKey>().Select(track => (track.Table, track.Period, HasHashes: true, track.Size)));
+            .Select(rule => rule.Action.Counter).OfType<RuleCounter>();
         return
         [
             .. from rule in all

@@ -35,9 +35,9 @@ internal sealed class ListingRules(string host, int maxLength)
     public bool Refuses(ImmutableArray<HttpRule> rules, string folder, string entry)
     {
         var reached = Scope.AlsoForFolder;
-        foreach (var rule in rules.Where(rule => rule.Action is HttpAction.Allow || CompiledRule.Refuses(rule.Action)))
+        foreach (var rule in rules.Where(rule => rule.Action.Has(ActionTraits.Exempts) || rule.Action.Refuses))
         {
-            var isAllow = rule.Action is HttpAction.Allow;
+            var isAllow = rule.Action.Has(ActionTraits.Exempts);
             var scope = Both(reached, FindScope(rule.When, wanted: !isAllow, folder, entry));
             if (isAllow)
                 reached = scope;

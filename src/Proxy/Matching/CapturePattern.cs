@@ -27,6 +27,13 @@ public sealed class CapturePattern
         _next = new ThreadList(new int[_steps.Length], new int[_steps.Length * _slots]);
     }
 
+    /// <summary>Returns the expression, or throws like the constructor.</summary>
+    public static string Validate(string regex)
+    {
+        _ = new CapturePattern(regex);
+        return regex;
+    }
+
     /// <summary>Looks for the first match.</summary>
     public bool Match(ReadOnlySpan<byte> text)
     {

@@ -135,7 +135,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     public List<CompiledRule> Logins { get; } = [];
 
     /// <summary>The last login that has admitted the request, if it came from a site's <c>forward-auth</c> key; otherwise null.</summary>
-    public HttpAction.ForwardAuth? PassedLogin { get; set; }
+    public HttpAction? PassedLogin { get; set; }
 
     /// <summary>The limit for a body of unknown length, in bytes; 0 for none.</summary>
     public long MaxBodySize { get; set; }

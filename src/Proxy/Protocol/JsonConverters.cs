@@ -3,7 +3,9 @@ using System.Net;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
+using HaActors.Proxy.Actions;
 
 namespace HaActors.Proxy.Protocol;
 
@@ -65,4 +67,14 @@ internal sealed class BytesConverter : JsonConverter<ImmutableArray<byte>>
 
     public override void Write(Utf8JsonWriter writer, ImmutableArray<byte> value, JsonSerializerOptions options) =>
         writer.WriteBase64StringValue(value.AsSpan());
+}
+
+/// <summary>Writes an action as a <see cref="RuleAction"/>, which lists the types.</summary>
+internal sealed class ActionConverter : JsonConverter<HttpAction>
+{
+    public override HttpAction? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        JsonSerializer.Deserialize<RuleAction>(ref reader, options);
+
+    public override void Write(Utf8JsonWriter writer, HttpAction value, JsonSerializerOptions options) =>
+        JsonSerializer.Serialize(writer, (RuleAction)value, options);
 }

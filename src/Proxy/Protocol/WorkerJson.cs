@@ -3,10 +3,10 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Limits;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Actions;
 
 namespace HaActors.Proxy.Protocol;
 
@@ -21,13 +21,12 @@ namespace HaActors.Proxy.Protocol;
     Converters =
     [
         typeof(AddressConverter), typeof(EndpointConverter), typeof(NetworkConverter), typeof(BytesConverter),
-        typeof(AcmeIdentityConverter),
+        typeof(AcmeIdentityConverter), typeof(ActionConverter),
     ])]
 [JsonSerializable(typeof(WorkerRequest))]
 [JsonSerializable(typeof(ProxyConfiguration))]
+[JsonSerializable(typeof(RuleAction))]
 [JsonSerializable(typeof(RequestFailure))]
-[JsonSerializable(typeof(LimitAction.Deny), TypeInfoPropertyName = "LimitDeny")]
-[JsonSerializable(typeof(LimitAction.Reject), TypeInfoPropertyName = "LimitReject")]
 [JsonSerializable(typeof(DataPlaneCounters))]
 [JsonSerializable(typeof(ImmutableArray<ClientCount>))]
 [JsonSerializable(typeof(ImmutableArray<FailureCount>))]

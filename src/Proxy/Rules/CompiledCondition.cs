@@ -37,7 +37,6 @@ internal abstract class CompiledCondition
         HttpCondition.Tls => new TlsCondition(),
         HttpCondition.Port port => new PortCondition(port.First, port.Last),
         HttpCondition.Status status => new StatusCondition(status.First, status.Last),
-        _ => throw new ArgumentOutOfRangeException(nameof(condition), condition, null),
     };
 
     /// <summary>

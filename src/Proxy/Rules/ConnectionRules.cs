@@ -62,8 +62,8 @@ internal sealed class ConnectionRules
         var view = new MessageView(default, null!, null, 0, client, null);
         foreach (var rule in _rules)
         {
-            if (rule.Action is HttpAction.Reject or HttpAction.Allow && rule.When?.Evaluate(view) != false)
-                return rule.Action is HttpAction.Allow;
+            if ((rule.IsGuard || rule.Action.Has(ActionTraits.Exempts)) && rule.When?.Evaluate(view) != false)
+                return !rule.IsGuard;
         }
 
         return true;
@@ -77,30 +77,17 @@ internal sealed class ConnectionRules
         for (var i = first; i < end; i++)
         {
             var rule = _rules[i];
-            if (client.IsAcceptedByRule && rule.Backend is null)
+            if (client.IsAcceptedByRule && !rule.SelectsBackend)
                 continue;
 
             // An unusual spelling of a request must not bypass a rule.
-            if (!isReadable && _readsRequest[i] && (rule.Backend is null || backend is null))
+            if (!isReadable && _readsRequest[i] && (!rule.SelectsBackend || backend is null))
                 return false;
             if (rule.When is not null && !rule.When.Evaluate(view))
                 continue;
             client.Trace?.AddRule(rule.Source, hasBackend: backend is not null);
-            switch (rule.Action)
-            {
-                case HttpAction.Reject:
-                    return false;
-                case HttpAction.Allow:
-                    client.IsAcceptedByRule = true;
-                    break;
-                case HttpAction.UseBackend:
-                    backend ??= rule.Backend;
-                    break;
-                case HttpAction.Track:
-                    rule.CountRate(view);
-                    client.TrackConnection(rule.ConnectionCounts!);
-                    break;
-            }
+            if (!rule.Compiled.Admits(view, ref backend))
+                return false;
         }
 
         return true;

@@ -15,17 +15,14 @@ internal sealed class Disputes(RuleEnvironment environment)
     /// <summary>The backends whose guards the request has yet to pass. It may include the selected one.</summary>
     public Queue<IRuleBackend> Backends { get; } = [];
 
-    /// <summary>Records a disputed rule before it is applied. Returns false if a value does not fit.</summary>
+    /// <summary>Records a disputed rule that selects a backend.</summary>
     /// <param name="hasBackend">True if an earlier rule has selected a backend.</param>
-    public bool TryAdd(CompiledRule rule, scoped in MessageView message, bool matches, bool hasBackend)
+    public void AddBackend(IRuleBackend backend, bool matches, bool hasBackend)
     {
-        if (rule.Backend is null)
-            return matches ? TryAddPreviousValue(rule, message) : Values.TryAdd(rule, message);
         if (hasBackend && !_isBackendOpen)
-            return true;
-        Backends.Enqueue(rule.Backend);
+            return;
+        Backends.Enqueue(backend);
         _isBackendOpen |= matches;
-        return true;
     }
 
     /// <summary>Records the default backend, or that of a rule which matches every reading.</summary>
@@ -43,11 +40,14 @@ internal sealed class Disputes(RuleEnvironment environment)
         Backends.Clear();
     }
 
-    private bool TryAddPreviousValue(CompiledRule rule, scoped in MessageView message)
+    /// <summary>Records the value that a disputed rule leaves for the other reading. Returns false if it does not fit.</summary>
+    public bool TryAddValue(FieldTemplate variable, scoped in MessageView message, bool matches)
     {
+        if (!matches)
+            return Values.TryAdd(variable, message);
         var before = Values.Length;
-        message.TryGetVariable(rule.LowerName, out var value);
-        if (Values.TryAppend(rule.Name) && Values.TryAppend(": "u8) && Values.TryAppend(value) && Values.TryAppend("\r\n"u8))
+        message.TryGetVariable(variable.LowerName, out var value);
+        if (Values.TryAppend(variable.Name) && Values.TryAppend(": "u8) && Values.TryAppend(value) && Values.TryAppend("\r\n"u8))
             return true;
         Values.Truncate(before);
         return false;

@@ -12,7 +12,7 @@ internal sealed class EntryRules
     {
         var route = settings.Route!;
         var own = Keys = route.Own!;
-        var rules = RouteRules.List(settings);
+        var rules = environment.Routes.List(settings);
         _deny = Select((phase, _) => phase == RoutePhase.Deny);
         _allow = Select((phase, _) => phase == RoutePhase.Allow);
         _password = Select((phase, _) => phase == RoutePhase.Password);
@@ -21,14 +21,14 @@ internal sealed class EntryRules
         _response = SelectGuards(RoutePhase.Target);
         _backendGuards = SelectGuards(RoutePhase.BackendRules);
         Forwarding = Select((phase, _) => phase == RoutePhase.Forwarding);
-        RequestHeaders = new([.. route.RequestHeaders.Select(RouteRules.ToRule)], environment, seesChanges: true);
-        OwnRequestHeaders = new([.. own.RequestHeaders.Select(RouteRules.ToRule)], environment, seesChanges: true);
+        RequestHeaders = new([.. route.RequestHeaders.Select(environment.Routes.ToRule)], environment, seesChanges: true);
+        OwnRequestHeaders = new([.. own.RequestHeaders.Select(environment.Routes.ToRule)], environment, seesChanges: true);
         SiteRules = Select((phase, _) => phase is RoutePhase.InheritedRules or RoutePhase.OwnRules);
-        Edits = Select((phase, rule) => rule.Action is HttpAction.Allow or HttpAction.SetVariable
+        Edits = Select((phase, rule) => rule.Action.Has(ActionTraits.Exempts | ActionTraits.SetsVariable)
             ? phase is RoutePhase.InheritedRules or RoutePhase.OwnRules
-            : phase == RoutePhase.OwnRules && !RouteRules.IsGuard(rule));
+            : phase == RoutePhase.OwnRules && !rule.DecidesAccess);
         Target = Select((phase, _) => phase >= RoutePhase.Target);
-        OwnHeaders = SiteHeaders.CreateIfAny(own.Headers, environment);
+        OwnHeaders = SiteHeaders.CreateIfAny(own.Headers);
         SiteResponseRules = whole.ResponseRules.Where(i => i < own.SiteResponseRuleCount);
         OwnResponseRules = whole.ResponseRules.Where(i => i >= own.InheritedResponseRuleCount && i < own.SiteResponseRuleCount);
         BackendResponseRules = whole.ResponseRules.Where(i => i >= own.SiteResponseRuleCount);
@@ -38,7 +38,7 @@ internal sealed class EntryRules
 
         // An earlier rule may admit the request, or set a variable.
         RuleSet SelectGuards(RoutePhase last) => Select((phase, rule) =>
-            (phase is RoutePhase.InheritedRules or RoutePhase.OwnRules || phase == last) && RouteRules.IsGuard(rule));
+            (phase is RoutePhase.InheritedRules or RoutePhase.OwnRules || phase == last) && rule.DecidesAccess);
     }
 
     public OwnKeys Keys { get; }

@@ -43,12 +43,12 @@ internal sealed class FieldLines(RuleEnvironment environment)
     /// <summary>Appends a line. Returns false if it does not fit.</summary>
     /// <param name="matched">The text that the rule's pattern has just matched.</param>
     public bool TryAdd(
-        CompiledRule rule, scoped in MessageView message, scoped ReadOnlySpan<byte> matched = default, UriForm form = default)
+        FieldTemplate template, scoped in MessageView message, scoped ReadOnlySpan<byte> matched = default, UriForm form = default)
     {
         var writer = new HeadWriter(environment.ActionBuffer);
-        writer.Add(rule.Name);
+        writer.Add(template.Name);
         writer.Add(": "u8);
-        rule.Text.Write(ref writer, message, rule.Pattern, matched, form);
+        template.Text.Write(ref writer, message, template.Pattern, matched, form);
         writer.Add("\r\n"u8);
         return !writer.Overflowed && TryAppend(writer.Written);
     }
@@ -57,19 +57,20 @@ internal sealed class FieldLines(RuleEnvironment environment)
     /// Removes each line that the rule's pattern matches and appends its replacement. Returns false if that does not fit.
     /// </summary>
     /// <param name="before">Lines from this offset on are kept.</param>
-    public bool TryReplace(CompiledRule rule, scoped in MessageView message, int before)
+    public bool TryReplace(FieldTemplate template, scoped in MessageView message, int before)
     {
         for (var at = 0; at < before;)
         {
             var line = LineAt(at);
             var length = line.Length + 2;
-            if (!IsNamed(line, rule.LowerName) || !rule.Pattern!.Match(HeadSyntax.Trim(line[(rule.Name.Length + 1)..])))
+            if (!IsNamed(line, template.LowerName)
+                || !template.Pattern!.Match(HeadSyntax.Trim(line[(template.Name.Length + 1)..])))
             {
                 at += length;
                 continue;
             }
 
-            if (!TryAdd(rule, message, HeadSyntax.Trim(line[(rule.Name.Length + 1)..])))
+            if (!TryAdd(template, message, HeadSyntax.Trim(line[(template.Name.Length + 1)..])))
                 return false;
             RemoveAt(at, length);
             before -= length;
@@ -125,4 +126,19 @@ internal sealed class FieldLines(RuleEnvironment environment)
 
     private static bool IsNamed(ReadOnlySpan<byte> line, ReadOnlySpan<byte> name) =>
         line.Length > name.Length && line[name.Length] == ':' && Ascii.EqualsIgnoreCase(line[..name.Length], name);
+}
+
+/// <summary>A header or variable that a rule writes or removes.</summary>
+/// <param name="pattern">What an existing value must match to be replaced.</param>
+internal sealed class FieldTemplate(string name, TextFormat text, CapturePattern? pattern = null)
+{
+    public byte[] Name { get; } = Encoding.ASCII.GetBytes(name);
+
+    public byte[] LowerName { get; } = Encoding.ASCII.GetBytes(name.ToLowerInvariant());
+
+    public FieldName Field { get; } = FieldNames.Identify(Encoding.ASCII.GetBytes(name));
+
+    public TextFormat Text => text;
+
+    public CapturePattern? Pattern => pattern;
 }

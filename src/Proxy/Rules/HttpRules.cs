@@ -15,7 +15,12 @@ namespace HaActors.Proxy.Rules;
 /// <param name="seesChanges">See <see cref="RuleSet"/>.</param>
 internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment, bool seesChanges)
 {
-    public RuleSet Rules { get; } = new(RouteRules.ForRequests(settings), environment, seesChanges);
+    public RuleSet Rules { get; } = new(
+        settings is HttpPoolSettings { Route: not null } site
+            ? [.. environment.Routes.List(site).Select(each => each.Rule)]
+            : settings.Rules,
+        environment,
+        seesChanges);
 
     /// <summary>The request rules without those of a route's keys. All loops share the array.</summary>
     public ImmutableArray<HttpRule> WrittenRules { get; } = settings.Rules;
@@ -33,7 +38,7 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
     public EntryRules? Entry { get; private set; }
 
     /// <summary>Null unless the backend belongs to a site with headers.</summary>
-    public SiteHeaders? SiteHeaders { get; } = SiteHeaders.CreateIfAny((settings as HttpPoolSettings)?.Route?.Headers, environment);
+    public SiteHeaders? SiteHeaders { get; } = SiteHeaders.CreateIfAny((settings as HttpPoolSettings)?.Route?.Headers);
 
     /// <summary>The normalized <see cref="RouteSettings.StrippedPrefix"/>; null unless the backend belongs to a site.</summary>
     public byte[]? StrippedPrefix { get; } =

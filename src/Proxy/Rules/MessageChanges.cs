@@ -75,60 +75,60 @@ internal sealed class MessageChanges(RuleEnvironment environment)
 
     /// <summary>Appends a header.</summary>
     /// <param name="matched">The text that the rule's pattern has just matched, if it has a pattern.</param>
-    public void Add(CompiledRule rule, scoped in MessageView message, scoped ReadOnlySpan<byte> matched = default)
+    public void Add(FieldTemplate template, scoped in MessageView message, scoped ReadOnlySpan<byte> matched = default)
     {
         // The value comes first: it may read the host of an absolute target, which SetsHost hides.
-        Failed |= !Headers.TryAdd(rule, message, matched);
-        SetHeaderPresence(rule.Field, isPresent: true);
+        Failed |= !Headers.TryAdd(template, message, matched);
+        SetHeaderPresence(template.Field, isPresent: true);
         // Later rules must not see a Host header that the target had overridden.
-        if (rule.Field == FieldName.Host && message.Request is { IsAbsolute: true })
-            Remove(rule.LowerName, message, before: 0);
+        if (template.Field == FieldName.Host && message.Request is { IsAbsolute: true })
+            Remove(template.LowerName, message, before: 0);
     }
 
     /// <summary>Replaces all headers with the rule's name. The new value may refer to the old ones.</summary>
-    public void Set(CompiledRule rule, scoped in MessageView message)
+    public void Set(FieldTemplate template, scoped in MessageView message)
     {
         var before = Headers.Length;
-        Add(rule, message);
-        Remove(rule.LowerName, message, before);
+        Add(template, message);
+        Remove(template.LowerName, message, before);
     }
 
     /// <summary>Replaces each header value that the rule's pattern matches.</summary>
-    public void Replace(CompiledRule rule, scoped in MessageView message)
+    public void Replace(FieldTemplate template, scoped in MessageView message)
     {
         var before = Headers.Length;
-        var isHost = rule.Field == FieldName.Host;
+        var isHost = template.Field == FieldName.Host;
         // An absolute target overrides the Host header.
         if (isHost && !SetsHost && message.Request is { IsAbsolute: true } request)
         {
             var host = request.Authority(message.Bytes);
-            if (rule.Pattern!.Match(host))
-                Add(rule, message, host);
+            if (template.Pattern!.Match(host))
+                Add(template, message, host);
             return;
         }
 
         foreach (ref var field in message.Head.Fields)
         {
             if (field.Removed
-                || !MessageHead.IsNamed(message.Bytes, field, rule.LowerName)
-                || !rule.Pattern!.Match(message.Head.GetValue(message.Bytes, field)))
+                || !MessageHead.IsNamed(message.Bytes, field, template.LowerName)
+                || !template.Pattern!.Match(message.Head.GetValue(message.Bytes, field)))
             {
                 continue;
             }
 
-            Failed |= !Headers.TryAdd(rule, message, message.Head.GetValue(message.Bytes, field));
+            Failed |= !Headers.TryAdd(template, message, message.Head.GetValue(message.Bytes, field));
             field.Dropped = field.Removed = true;
-            SetHeaderPresence(rule.Field, isPresent: true);
+            SetHeaderPresence(template.Field, isPresent: true);
         }
 
-        Failed |= !Headers.TryReplace(rule, message, before);
+        Failed |= !Headers.TryReplace(template, message, before);
     }
 
     /// <summary>Removes all headers with the rule's name.</summary>
-    public void Delete(CompiledRule rule, scoped in MessageView message)
+    public void Delete(FieldTemplate template, scoped in MessageView message)
     {
-        Remove(rule.LowerName, message, Headers.Length);
-        SetHeaderPresence(rule.Field, isPresent: false);
+        Remove(template.LowerName, message, Headers.Length);
+        SetHeaderPresence(template.Field, isPresent: false);
     }
 
     /// <summary>Removes all headers with a name that is not a <see cref="FieldName"/>.</summary>
@@ -142,34 +142,38 @@ internal sealed class MessageChanges(RuleEnvironment environment)
         Failed |= !Headers.TryAppend(lines) || !Identity.TryAppend(lines);
     }
 
-    /// <summary>See <see cref="Disputes.TryAdd"/>.</summary>
-    public void AddDispute(CompiledRule rule, scoped in MessageView message, bool matches, bool hasBackend) =>
-        Failed |= !(Disputes ??= new Disputes(environment)).TryAdd(rule, message, matches, hasBackend);
+    public Disputes BeginDispute() => Disputes ??= new Disputes(environment);
 
-    public void SetVariable(CompiledRule rule, scoped in MessageView message, bool isDisputed)
+    /// <summary>See <see cref="Disputes.TryAddValue"/>.</summary>
+    public void DisputeVariable(FieldTemplate variable, scoped in MessageView message, bool matches) =>
+        Failed |= !BeginDispute().TryAddValue(variable, message, matches);
+
+    public void SetVariable(FieldTemplate template, scoped in MessageView message, bool isDisputed)
     {
         if (!isDisputed)
-            Disputes?.Values.Remove(rule.LowerName, before: Disputes.Values.Length);
+            Disputes?.Values.Remove(template.LowerName, before: Disputes.Values.Length);
         if (message.Request is { NormalizesPath: true } or { NormalizesHost: true })
-            SetVariable(NormalizedVariables, rule, message, UriForm.Normalized);
-        SetVariable(Variables, rule, message, UriForm.Forwarded);
+            SetVariable(NormalizedVariables, template, message, UriForm.Normalized);
+        SetVariable(Variables, template, message, UriForm.Forwarded);
     }
 
     /// <summary>Replaces the path, and applies the rule's query if it has one.</summary>
     /// <param name="matched">The text that the rule's pattern has just matched.</param>
-    public void SetPath(CompiledRule rule, scoped in MessageView message, scoped ReadOnlySpan<byte> matched)
+    public void SetPath(
+        (TextFormat Path, TextFormat? Query) target, scoped in MessageView message, CapturePattern? pattern,
+        scoped ReadOnlySpan<byte> matched)
     {
         var writer = new HeadWriter(environment.ActionBuffer);
-        var mark = rule.Text.WritePath(ref writer, message, rule.Pattern, matched);
+        var mark = target.Path.WritePath(ref writer, message, pattern, matched);
         var path = mark < 0 ? writer.Length : mark;
         // The path may contain header values, which must not be able to split the request line.
         var written = writer.Written;
         Failed |= !written.StartsWith((byte)'/') || written.ContainsAnyExcept(HeadSyntax.Target) || written[..path].Contains((byte)'?');
         if (mark >= 0)
-            ContinueQuery(ref writer, mark + 1, rule, message, matched);
-        else if (rule.Query is null)
+            ContinueQuery(ref writer, mark + 1, target.Query, message, pattern, matched);
+        else if (target.Query is null)
             writer.Add(GetQuery(message));
-        else if (!WriteQuery(ref writer, rule.Query, message, rule.Pattern, matched))
+        else if (!WriteQuery(ref writer, target.Query, message, pattern, matched))
             writer.KeepRange(path, 0, 0);
         SetTarget(writer, path);
     }
@@ -209,18 +213,19 @@ internal sealed class MessageChanges(RuleEnvironment environment)
 
     /// <summary>Adds the parameters of the rule and the request to those from a map, which begin at <c>start</c>.</summary>
     private void ContinueQuery(
-        scoped ref HeadWriter writer, int start, CompiledRule rule, scoped in MessageView message, scoped ReadOnlySpan<byte> matched)
+        scoped ref HeadWriter writer, int start, TextFormat? query, scoped in MessageView message, CapturePattern? pattern,
+        scoped ReadOnlySpan<byte> matched)
     {
-        if (rule.Query is { } query)
+        if (query is not null)
         {
             var end = writer.Length;
             writer.Add((byte)'&');
-            query.Write(ref writer, message, rule.Pattern, matched);
+            query.Write(ref writer, message, pattern, matched);
             if (writer.Length == end + 1)
                 writer.KeepRange(end, 0, 0);
         }
 
-        if (rule.Query is null or { KeepsParameters: true })
+        if (query is null or { KeepsParameters: true })
             KeepParameters(ref writer, start, message);
     }
 
@@ -242,15 +247,15 @@ internal sealed class MessageChanges(RuleEnvironment environment)
         Normalized.Reset();
     }
 
-    private void SetVariable(FieldLines variables, CompiledRule rule, scoped in MessageView message, UriForm form)
+    private void SetVariable(FieldLines variables, FieldTemplate template, scoped in MessageView message, UriForm form)
     {
         var before = variables.Length;
-        Failed |= !variables.TryAdd(rule, message, form: form);
+        Failed |= !variables.TryAdd(template, message, form: form);
         // As in HAProxy, an empty result, such as a missing header, leaves the previous value in place.
-        if (variables.Length == before + rule.Name.Length + ": \r\n".Length)
+        if (variables.Length == before + template.Name.Length + ": \r\n".Length)
             variables.Truncate(before);
         else
-            variables.Remove(rule.LowerName, before);
+            variables.Remove(template.LowerName, before);
     }
 
     private void Remove(ReadOnlySpan<byte> name, scoped in MessageView message, int before)

@@ -8,6 +8,18 @@ namespace HaActors.Proxy.Rules;
 /// <param name="exactOnly">Headers that a client may send, but not in another spelling, which rules and the proxy would overlook.</param>
 internal sealed class ReservedHeaders(IEnumerable<string> names, IEnumerable<string>? exactOnly = null)
 {
+    public const string PrefixHeader = "X-Forwarded-Prefix";
+
+    /// <summary>
+    /// The headers from which servers learn the client's address, scheme, host or port. gunicorn and Rack also read the last three.
+    /// X-Forwarded-Proto is missing because it has its own setting, and <see cref="PrefixHeader"/> because a trusted proxy may send it.
+    /// </summary>
+    private static readonly string[] ClientHeaders =
+    [
+        "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Port", "X-Real-IP", "Forwarded",
+        "X-Forwarded-Protocol", "X-Forwarded-Scheme", "X-Forwarded-Ssl",
+    ];
+
     /// <summary>
     /// The names of CGI variables, which gunicorn and others accept as headers, and Proxy, which CGI turns into HTTP_PROXY. Most of them
     /// are ordinary headers if they have a hyphen.
@@ -31,12 +43,10 @@ internal sealed class ReservedHeaders(IEnumerable<string> names, IEnumerable<str
         if (settings is HttpPoolSettings { Route: { } route })
         {
             names.AddRange(route.IdentityHeaders);
-            names.AddRange(route.Target == RouteTarget.Servers ? RouteRules.ClientHeaders : []);
-            exactOnly.AddRange(route.Target == RouteTarget.Servers ? [RouteRules.PrefixHeader] : []);
+            names.AddRange(route.Target == RouteTarget.Servers ? ClientHeaders : []);
+            exactOnly.AddRange(route.Target == RouteTarget.Servers ? [PrefixHeader] : []);
             exactOnly.AddRange(route.RequestHeaders.Select(header => header.Name));
-            exactOnly.AddRange(settings.Rules
-                .Select(rule => (rule.Action as HttpAction.SetHeader)?.Name ?? (rule.Action as HttpAction.DeleteHeader)?.Name)
-                .OfType<string>());
+            exactOnly.AddRange(settings.Rules.Select(rule => rule.Action.ReplacedHeader).OfType<string>());
         }
 
         return names.Count + exactOnly.Count == 0 ? null : new ReservedHeaders(names, exactOnly);

@@ -13,8 +13,8 @@ internal sealed class RouteTrace
 
     public void AddRule(HttpRule rule, bool hasBackend) => Add("rule", rule.Description + rule.Action switch
     {
-        HttpAction.BasicAuth or HttpAction.ForwardAuth => " (assuming a valid login)",
-        HttpAction.UseBackend when hasBackend => " (no effect: the backend is already selected)",
+        { IsLogin: true } => " (assuming a valid login)",
+        var action when hasBackend && action.Has(ActionTraits.SelectsBackend) => " (no effect: the backend is already selected)",
         _ => "",
     });
 

@@ -7,9 +7,11 @@ using HaActors.Proxy.Matching;
 namespace HaActors.Proxy.Rules;
 
 /// <summary>Everything that the rules of one loop can reach besides the message and its client.</summary>
-internal sealed class RuleEnvironment(LoopMemory memory)
+internal sealed class RuleEnvironment(LoopMemory memory, RouteRuleSource routes)
 {
-    private readonly CompiledRule?[] _forwarding = new CompiledRule?[RouteRules.Forwarding.Length];
+    private readonly CompiledRule?[] _shared = new CompiledRule?[routes.Shared.Length];
+
+    public RouteRuleSource Routes => routes;
 
     public LoopMemory Memory => memory;
 
@@ -35,11 +37,11 @@ internal sealed class RuleEnvironment(LoopMemory memory)
     /// <summary>The parser for the request that a connection rule inspects.</summary>
     public RequestHead InspectedRequest { get; } = new(new byte[memory.BufferSize]);
 
-    /// <summary>Compiles a rule for this loop. All routes share <see cref="RouteRules.Forwarding"/>.</summary>
+    /// <summary>Compiles a rule for this loop.</summary>
     public CompiledRule Compile(HttpRule rule)
     {
-        var shared = Array.IndexOf(RouteRules.Forwarding, rule);
-        return shared < 0 ? new CompiledRule(rule, this) : _forwarding[shared] ??= new CompiledRule(rule, this);
+        var shared = Array.IndexOf(routes.Shared, rule);
+        return shared < 0 ? new CompiledRule(rule, this) : _shared[shared] ??= new CompiledRule(rule, this);
     }
 }
 

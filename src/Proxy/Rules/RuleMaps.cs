@@ -33,7 +33,7 @@ internal static class RuleMaps
     {
         foreach (var rule in rules)
         {
-            Add(CompiledRule.ParseText(rule.Action).Converters, found);
+            Add(((IRuleAction)rule.Action).ParseText().Converters, found);
             Read(rule.When, found);
         }
     }

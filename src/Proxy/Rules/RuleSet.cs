@@ -36,7 +36,7 @@ internal sealed class RuleSet
     public RuleTraits Traits { get; }
 
     /// <summary>The rules that take part in the decision about access.</summary>
-    public RuleSet Guards => field ??= Where(i => RouteRules.IsGuard(_rules[i].Source));
+    public RuleSet Guards => field ??= Where(i => _rules[i].Source.DecidesAccess);
 
     /// <summary>Compares the text, because each path has its own compiled copy of the rules that it inherits.</summary>
     public bool Contains(CompiledRule rule)
@@ -67,68 +67,19 @@ internal sealed class RuleSet
         for (var i = _index.FindNextRule(cursor.Next, message); i < _rules.Length; i = _index.FindNextRule(i + 1, message))
         {
             var rule = _rules[i];
-            if (cursor.IsAllowed && rule.Backend is null && !rule.Source.IsMandatory)
+            if (cursor.IsAllowed && !rule.SelectsBackend && !rule.Source.IsMandatory)
                 continue;
-            var matches = rule.Matches(message, out var isDisputed);
-            if (isDisputed)
-                changes.AddDispute(rule, message, matches, hasBackend: cursor.Backend is not null);
+            var matches = rule.Matches(message, out cursor.IsDisputed);
+            if (cursor.IsDisputed)
+                rule.Compiled.Dispute(changes, message, matches, hasBackend: cursor.Backend is not null);
             if (!matches)
                 continue;
             if (message.Client.Trace is { } trace && message.State is not { IsReplay: true })
                 trace.AddRule(rule.Source, hasBackend: cursor.Backend is not null);
-            switch (rule.Action)
-            {
-                case HttpAction.UseBackend:
-                    cursor.Backend ??= rule.Backend;
-                    if (!isDisputed)
-                        changes.Disputes?.Settle(rule.Backend!);
-                    break;
-                case HttpAction.Allow:
-                    cursor.IsAllowed = true;
-                    break;
-                case HttpAction.Track or HttpAction.TrackKey when message.State is { IsReplay: true, NameKind: NameKind.None }:
-                case HttpAction.Track when message.State is { } state && !state.TryCountOnce(rule.Rates!) && state.IsReplay:
-                case HttpAction.SetVariable when message.State is { NameKind: NameKind.Fallback or NameKind.Router }:
-                case HttpAction.TrackKey keyed when message.State!.Tracked.TryCount(keyed.Table, rule.Rates!, rule.Key!, message):
-                    break;
-                case HttpAction.Track track:
-                    rule.CountRate(message);
-                    if (track.CountsAsConnection)
-                        message.Client.TrackRequest(rule.ConnectionCounts!);
-                    break;
-                case HttpAction.SetVariable:
-                    changes.SetVariable(rule, message, isDisputed);
-                    break;
-                case HttpAction.SetHeader:
-                    changes.Set(rule, message);
-                    break;
-                case HttpAction.AddHeader:
-                    changes.Add(rule, message);
-                    break;
-                case HttpAction.ReplaceHeader:
-                    changes.Replace(rule, message);
-                    break;
-                case HttpAction.DeleteHeader:
-                    changes.Delete(rule, message);
-                    break;
-                case HttpAction.SetQuery:
-                    changes.SetQuery(rule.Query!, message);
-                    break;
-                case HttpAction.SetPath:
-                case HttpAction.ReplacePath when rule.Pattern!.Match(message.Path):
-                    changes.SetPath(rule, message, message.Path);
-                    break;
-                // Try the normalized path only after the original one, so that capture groups keep escapes such as %2F if the original path
-                // matches.
-                case HttpAction.ReplacePath when message.Normalized.Differs && rule.Pattern!.Match(message.NormalizedPath):
-                    changes.SetPath(rule, message, message.NormalizedPath);
-                    break;
-                case HttpAction.ReplacePath:
-                    break;
-                default:
-                    cursor.Next = i + 1;
-                    return rule;
-            }
+            if (rule.Compiled.TryApply(changes, message, ref cursor))
+                continue;
+            cursor.Next = i + 1;
+            return rule;
         }
 
         return null;
@@ -162,6 +113,9 @@ internal struct RuleCursor
 
     /// <summary>True if the previous set has ended after an <c>allow</c> rule.</summary>
     public bool WasAllowed;
+
+    /// <summary>True if the current rule is disputed; see <see cref="IndirectGuard"/>.</summary>
+    public bool IsDisputed;
 
     /// <summary>The backend that a rule has selected, or null.</summary>
     public IRuleBackend? Backend;

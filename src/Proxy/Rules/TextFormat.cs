@@ -99,6 +99,9 @@ public sealed partial class TextFormat
         }
     }
 
+    /// <summary>True if a text may stand in a request target.</summary>
+    public static bool IsUrlText(string text) => !text.Any(c => c is ' ' or '#' or > '~');
+
     /// <summary>Returns the argument of <c>str</c>.</summary>
     /// <exception cref="FormatException">It is invalid.</exception>
     public static string ValidateConstant(string text) =>

@@ -13,16 +13,15 @@ internal static class StageList
 {
     public static RequestStage[] Create(EventLoop loop, LiveCertificates certificates, FileLoader files)
     {
-        var passwords = new PasswordChecks(loop);
-        var backendRules = new RuleStage(RuleOwner.Backend, passwords);
-        var frontendRules = new RuleStage(RuleOwner.Frontend, passwords);
+        var backendRules = new RuleStage(RuleOwner.Backend);
+        var frontendRules = new RuleStage(RuleOwner.Frontend);
         var selection = new BackendSelectionStage();
         var guards = new GuardStage(backendRules);
         var pathRules = new PathRuleStage(backendRules);
         var replay = new RequestReplay(loop, frontendRules, [selection, guards, pathRules]);
         var headers = new SiteHeaderStage();
         var fallback = new FallbackStage(loop, replay, [headers, pathRules, frontendRules]);
-        var resourceGuards = new ResourceGuards(loop, new RuleStage(RuleOwner.Backend, passwords, replay), replay);
+        var resourceGuards = new ResourceGuards(loop, new RuleStage(RuleOwner.Backend, replay), replay);
         return
         [
             // First, so that it sees a response after all rules and other filters.

@@ -7,6 +7,7 @@ using HaActors.Actors.Serving;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
+using HaActors.Proxy.Actions;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Serving;
@@ -45,7 +46,7 @@ public sealed class ServiceSurveyTests : VirtualTimeTest
     [Fact]
     public void Site_is_down_without_its_login_service()
     {
-        var http = new HttpPoolSettings { Route = new(RouteTarget.Servers) { Login = new("b", "/", []) } };
+        var http = new HttpPoolSettings { Route = new(RouteTarget.Servers) { Login = new ForwardAuthAction("b", "/", []) } };
         var backends = SampleSites.Settings.Backends.Select(backend => backend.Name == "a" ? backend with { Http = http } : backend);
 
         Assert.Equal(EntryState.Down, Survey(Healthy.Failing("h2", "b"), SampleSites.Settings with { Backends = [.. backends] }).State);

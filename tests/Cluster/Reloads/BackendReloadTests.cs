@@ -3,6 +3,7 @@ using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Actions;
 using HaActors.Tests.Fakes;
 using HaActors.Tests.Shared;
 
@@ -20,7 +21,7 @@ public sealed class BackendReloadTests
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);
         var node = cluster["h1"];
-        var frontend = Samples.Frontend with { Http = new HttpSettings { Rules = [new(null, new HttpAction.UseBackend(Other.Name))] } };
+        var frontend = Samples.Frontend with { Http = new HttpSettings { Rules = [new(null, new UseBackendAction(Other.Name))] } };
         var before = Samples.Settings(node.Name, cluster.Vips) with { Frontends = [frontend], Backends = [Samples.Backend, Other] };
         await node.AskAsync<GuardianMessages.Reconfigured>(new GuardianMessages.Reconfigure(before with { Revision = 2 }));
         var moved = Other with

@@ -1,7 +1,9 @@
 using System.Text.Json;
 using HaActors.Config.Routing;
+using HaActors.Net.Model;
 using HaActors.Net.Passwords;
 using HaActors.Net.Syntax;
+using HaActors.Proxy.Actions;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Config.Tests.Routing;
@@ -63,7 +65,7 @@ public sealed class RuleSyntaxTests
         using var files = new TempFiles();
         foreach (var name in new[] { "users", "robots.txt", "sites.map" })
             files.Write(name, "");
-        var rules = ActionTable.Entries.ToLookup(entry => entry.Stages.Contains(RuleKind.Request), entry => entry.Example);
+        var rules = RuleAction.Keywords.ToLookup(entry => entry.Stages.Contains(RuleKind.Request), entry => entry.Example);
         var templates = TemplateSyntax.Variables.Concat(TemplateSyntax.Converters)
             .ToLookup(entry => entry.Name is "be_name" or "srv_name", entry => $"set-header X-A {entry.Example}");
 

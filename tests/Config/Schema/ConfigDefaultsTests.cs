@@ -1,4 +1,4 @@
-using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Tests.Shared;
 using static HaActors.Config.Tests.Schema.SampleBlocks;
 
@@ -69,8 +69,8 @@ public sealed class ConfigDefaultsTests
             .Settings!.Services;
 
         var actions = services.Backends.Single(backend => backend.Name == "site-shop_example_to").Http.Rules.Select(rule => rule.Action);
-        Assert.Single(actions.OfType<HttpAction.BasicAuth>());
-        Assert.Single(actions.OfType<HttpAction.Deny>());
+        Assert.Single(actions.OfType<BasicAuthAction>());
+        Assert.Single(actions.OfType<DenyAction>());
     }
 
     [Theory]

@@ -1,5 +1,6 @@
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
+using HaActors.Proxy.Actions;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Config.Tests.Sites;
@@ -39,7 +40,7 @@ public sealed class SiteTests
         Assert.Equal(["/a/b", "/a", ""], services.Sites.Single().Paths.Select(path => path.Prefix));
         Assert.Equal(services.Sites.Single().Backends, services.Frontends[1].ServedBackends().Skip(1));
         Assert.Equal("10.0.0.0/8", $"{services.Backends[0].Http.Route!.Allowed!.Join().Single()}");
-        Assert.Equal([410, 404, 405], services.Backends[0].Http.Rules.Select(rule => ((HttpAction.Deny)rule.Action).Status));
+        Assert.Equal([410, 404, 405], services.Backends[0].Http.Rules.Select(rule => ((DenyAction)rule.Action).Status));
     }
 
     [Fact]

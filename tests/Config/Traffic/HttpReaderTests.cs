@@ -1,4 +1,5 @@
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Config.Tests.Traffic;
@@ -28,9 +29,9 @@ public sealed class HttpReaderTests
                 + $"response-rules = [\"del-header Server\"], forwarded-for = true, error-files {{ 503 = \"{page}\" }}, "
                 + $"timeout-server = 5m }}").Services.Backends[0];
 
-        Assert.Equal(new HttpAction.SetPath("/b"), Assert.Single(backend.Http.Rules).Action);
+        Assert.Equal(new SetPathAction("/b"), Assert.Single(backend.Http.Rules).Action);
         Assert.NotNull(backend.Http.Rules[0].When);
-        Assert.Equal(new HttpAction.DeleteHeader("Server"), Assert.Single(backend.Http.ResponseRules).Action);
+        Assert.Equal(new DeleteHeaderAction("Server"), Assert.Single(backend.Http.ResponseRules).Action);
         Assert.Equal((true, 503), (backend.Http.ForwardedFor, Assert.Single(backend.Http.ErrorFiles).Key));
         Assert.Equal(new ServerTimeouts(default, TimeSpan.FromMinutes(5), default), backend.Timeouts);
     }

@@ -6,6 +6,7 @@ using HaActors.Host.Cli;
 using HaActors.Host.Cli.Remote;
 using HaActors.Host.Cli.Syntax;
 using HaActors.Net.Syntax;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Log;
 using static HaActors.Host.Tests.Manual.GeneratedFile;
 
@@ -72,7 +73,7 @@ public sealed class ReferencePageTests
         var pages = (File.ReadAllText(PathOf("rules.md")) + File.ReadAllText(PathOf("log-format.md"))).Replace(@"\|", "|");
         SyntaxEntry[] entries =
         [
-            .. ConditionTable.Entries, .. ActionTable.Entries, .. TemplateSyntax.Variables, .. TemplateSyntax.Converters,
+            .. ConditionTable.Entries, .. RuleAction.Keywords, .. TemplateSyntax.Variables, .. TemplateSyntax.Converters,
             .. LogFormat.Variables, .. LogFormat.JsonFields,
         ];
 

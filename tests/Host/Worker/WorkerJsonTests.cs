@@ -10,6 +10,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Traffic;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Protocol;
 
 namespace HaActors.Host.Tests.Worker;
@@ -22,7 +23,7 @@ public sealed class WorkerJsonTests
     [InlineData(typeof(WorkerRequest))]
     [InlineData(typeof(ProxyQuery))]
     [InlineData(typeof(HttpCondition))]
-    [InlineData(typeof(HttpAction))]
+    [InlineData(typeof(RuleAction))]
     [InlineData(typeof(LimitAction))]
     public void Every_subtype_can_be_sent(Type parent) => Assert.Equal(
         parent.Assembly.GetTypes().Where(type => type.IsSubclassOf(parent) && !type.IsAbstract).Select(type => type.Name).Order(),
@@ -35,13 +36,14 @@ public sealed class WorkerJsonTests
         var types = new HashSet<Type>();
         Visit(typeof(WorkerRequest));
         Visit(typeof(ProxyConfiguration));
+        Visit(typeof(RuleAction));
         Visit(typeof(WorkerReport));
 
         var skipped = from type in types
                       let sent = WorkerJson.Trusted.GetTypeInfo(type).Properties.Where(each => each.Get is not null)
                       from name in ListStoredProperties(type).Except(sent.Select(each => each.Name))
                       select name;
-        Assert.Contains(typeof(HttpAction.ReplacePath), types);
+        Assert.Contains(typeof(ReplacePathAction), types);
         // Only the actors read these.
         Assert.Equal([nameof(ServerSettings.Health), nameof(ServerSettings.Node)], skipped.Distinct().Order());
 
@@ -102,13 +104,13 @@ public sealed class WorkerJsonTests
             var users = new UserList(Enumerable.Range(0, 100).ToDictionary(i => $"user{i}", i => $"hash-of-{i}"));
             return new(name, [], "app", 1, new(default, default, default))
             {
-                ConnectionRules = [new HttpRule(networks, new HttpAction.BasicAuth(users, "realm"))],
+                ConnectionRules = [new HttpRule(networks, new BasicAuthAction(users, "realm"))],
             };
         }
 
         static (ImmutableArray<IPNetwork> Networks, UserList Users) ReadRule(FrontendSettings frontend) => (
             ((HttpCondition.Source)frontend.ConnectionRules[0].When!).Networks,
-            ((HttpAction.BasicAuth)frontend.ConnectionRules[0].Action).Users);
+            ((BasicAuthAction)frontend.ConnectionRules[0].Action).Users);
     }
 
     [Fact]

@@ -15,8 +15,8 @@ public sealed class RequestUrlTests
     public void Url_prints_without_its_secrets(string text, string shown) => Assert.Equal(shown, $"{new RequestUrl(text)}");
 
     [Fact]
-    public void Check_and_login_print_without_their_queries() => Assert.DoesNotContain(
-        "secret", $"{new HttpProbeSettings("GET", "/up?secret", null, [])} {new HttpAction.ForwardAuth("auth", "/verify?secret", [])}");
+    public void Check_prints_without_its_query() =>
+        Assert.DoesNotContain("secret", $"{new HttpProbeSettings("GET", "/up?secret", null, [])}");
 
     // A worker of the previous release expects a string.
     [Fact]

@@ -1,4 +1,4 @@
-using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using static HaActors.Proxy.Tests.Cache.CacheFixture;
 
 namespace HaActors.Proxy.Tests.Cache;
@@ -57,7 +57,7 @@ public sealed class CredentialTests
     [Fact]
     public void Key_that_a_rule_removes_still_counts()
     {
-        using var site = new CacheFixture(http: new() { Rules = [new(null, new HttpAction.DeleteHeader("X-Api-Key"))] });
+        using var site = new CacheFixture(http: new() { Rules = [new(null, new DeleteHeaderAction("X-Api-Key"))] });
         site.Forward(Request("/", "X-Api-Key: ann"), Response($"{Fresh}|Vary: X-Api-Key"));
 
         Assert.StartsWith("miss", site.Trace(Request()));

@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Passwords;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Tests.Tls;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.Cache.CacheFixture;
@@ -41,10 +42,10 @@ public sealed class IsolationTests : IDisposable
         {
             Rules =
             [
-                new(HasHeader("x-basic"), new HttpAction.BasicAuth(users, "r")),
+                new(HasHeader("x-basic"), new BasicAuthAction(users, "r")),
                 // Without their credentials, only the proxy knows that these requests are authenticated.
-                new(HasHeader("x-basic"), new HttpAction.DeleteHeader("Authorization")),
-                new(HasHeader("x-token"), new HttpAction.ForwardAuth("app", "/verify", ["X-User"])),
+                new(HasHeader("x-basic"), new DeleteHeaderAction("Authorization")),
+                new(HasHeader("x-token"), new ForwardAuthAction("app", "/verify", ["X-User"])),
             ],
         };
         var tls = TlsTestSite.Settings(_authority.ForBind("localhost")) with { ClientCaFile = _authority.CaFile };

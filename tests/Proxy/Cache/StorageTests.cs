@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Actions;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.Cache.CacheFixture;
 
@@ -164,7 +165,7 @@ public sealed class StorageTests
     [Fact]
     public void Rewritten_targets_of_one_url_are_separate()
     {
-        using var site = new CacheFixture(http: new() { Rules = [new(null, new HttpAction.SetPath("/%[hdr(x-tenant)]"))] });
+        using var site = new CacheFixture(http: new() { Rules = [new(null, new SetPathAction("/%[hdr(x-tenant)]"))] });
         site.Forward(Request("/", "X-Tenant: a"), Response(Fresh, "a"));
 
         Assert.Equal("b", site.Forward(Request("/", "X-Tenant: b"), Response(Fresh, "b")).Body);
@@ -230,7 +231,7 @@ public sealed class StorageTests
         using var site = new CacheFixture(http: new()
         {
             Compression = new([ContentCoding.Gzip], []),
-            ResponseRules = [new(null, new HttpAction.AddHeader("X", "1")), new(null, new HttpAction.DeleteHeader("Cache-Status"))],
+            ResponseRules = [new(null, new AddHeaderAction("X", "1")), new(null, new DeleteHeaderAction("Cache-Status"))],
         });
         site.Forward(Request(), Response(Fresh));
 

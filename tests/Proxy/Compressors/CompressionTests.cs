@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Net.Sockets;
 using System.Text;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Compressors;
 using HaActors.Proxy.Tests.Http;
 using HaActors.Tests.Shared;
@@ -132,7 +133,7 @@ public sealed class CompressionTests
     [InlineData("ETag", null, true)]
     public void Compression_follows_the_response_rules(string header, string? value, bool isCompressed)
     {
-        HttpAction action = value is null ? new HttpAction.DeleteHeader(header) : new HttpAction.SetHeader(header, value);
+        HttpAction action = value is null ? new DeleteHeaderAction(header) : new SetHeaderAction(header, value);
         using var plane = new HttpProxyFixture(Both with { ResponseRules = [new HttpRule(null, action)] });
         var (client, server) = SendRequest(plane, "gzip");
 

@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Text;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Tests.Cache;
 using HaActors.Proxy.Tests.Http;
 using HaActors.Tests.Shared;
@@ -50,7 +51,7 @@ public sealed class CopyResponseTests
     public void Copy_does_not_affect_validators_ranges_rules_or_invalidation()
     {
         var isMarked = new HttpCondition.Text(HttpSubject.Header, "x-deny", HttpMatch.Present, [], false);
-        using var site = new CacheFixture(http: new() { Compression = On, Rules = [new(isMarked, new HttpAction.Deny(403))] });
+        using var site = new CacheFixture(http: new() { Compression = On, Rules = [new(isMarked, new DenyAction(403))] });
         site.Forward(CacheFixture.Request(), CacheFixture.Response($"{CacheFixture.Fresh}|ETag: \"1\"", Text));
         AwaitCopy(() => site.Get("/", Accepts));
 

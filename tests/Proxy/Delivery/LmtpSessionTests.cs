@@ -1,5 +1,5 @@
-using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Lmtp;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.Login.LoginSite;
@@ -221,7 +221,7 @@ public sealed class LmtpSessionTests : IDisposable
         _site.Client.SendText("RSET\r\nMAIL FROM:<>\r\nRSET\r\n");
         _site.ExpectCodes("250 250 250");
 
-        _site.Proxy.Plane.OpenFrontend(_site.Frontend with { ConnectionRules = [new(null, new HttpAction.Reject())] });
+        _site.Proxy.Plane.OpenFrontend(_site.Frontend with { ConnectionRules = [new(null, new RejectAction())] });
         _site.Client.SendText("MAIL FROM:<>\r\n");
 
         _site.ExpectCodes("421");

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Tests.Http;
 using HaActors.Proxy.Tests.Http2;
 using HaActors.Proxy.Tests.Http3;
@@ -17,7 +18,7 @@ public sealed class AdmissionTests : IDisposable
 {
     private const string Get = HttpProxyFixture.Get, Ok = HttpProxyFixture.Ok;
 
-    private static readonly HttpSettings Denying = new() { Rules = [new(null, new HttpAction.Deny(403))] };
+    private static readonly HttpSettings Denying = new() { Rules = [new(null, new DenyAction(403))] };
 
     private readonly TestCa _authority = new();
 
@@ -130,7 +131,7 @@ public sealed class AdmissionTests : IDisposable
 
     private static FrontendSettings Rejecting(FrontendSettings frontend, string network = "127.0.0.1/32") => frontend with
     {
-        ConnectionRules = [new(new HttpCondition.Source([IPNetwork.Parse(network)]), new HttpAction.Reject())],
+        ConnectionRules = [new(new HttpCondition.Source([IPNetwork.Parse(network)]), new RejectAction())],
         Http = Denying,
     };
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Runtime.CompilerServices;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Tests.Http;
 using HaActors.Tests.Shared;
 
@@ -64,10 +65,10 @@ public sealed class RetiredSettingsTests
     private static WeakReference ApplyList(HttpProxyFixture plane)
     {
         var list = new HttpCondition.Source([IPNetwork.Parse("192.0.2.0/24")]);
-        var deny = new HttpRule(list, new HttpAction.Deny(403));
+        var deny = new HttpRule(list, new DenyAction(403));
         plane.Plane.ReplacePool(plane.Pool with { Http = new() { Rules = [deny] } });
         plane.Plane.OpenFrontend(
-            plane.Frontend with { Http = new() { Rules = [deny] }, ConnectionRules = [new(list, new HttpAction.Reject())] });
+            plane.Frontend with { Http = new() { Rules = [deny] }, ConnectionRules = [new(list, new RejectAction())] });
         return new WeakReference(list);
     }
 }

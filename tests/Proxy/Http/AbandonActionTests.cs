@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Tests.Http2;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.Http.HttpProxyFixture;
@@ -106,8 +107,8 @@ public sealed class AbandonActionTests
     [InlineData(AbandonAction.KeepOpen)]
     public void Held_slot_counts_for_its_client_until_it_is_free(AbandonAction action)
     {
-        HttpRule track = new(null, new HttpAction.Track("t", TimeSpan.FromSeconds(10), CountsAsConnection: true));
-        HttpRule deny = new(new HttpCondition.Connections("t", 1), new HttpAction.Deny(429));
+        HttpRule track = new(null, new TrackSourceAction("t", TimeSpan.FromSeconds(10), CountsAsConnection: true));
+        HttpRule deny = new(new HttpCondition.Connections("t", 1), new DenyAction(429));
         using var proxy = new HttpProxyFixture(new() { Rules = [track, deny] }, new() { OnAbandoned = action }, maxConnections: 4);
         var server = Abandon(proxy, Get);
 

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Proxy.Tests.Http;
@@ -12,7 +13,7 @@ public sealed class DateHeaderTests
     [InlineData("GET / HTTP/1.1", "", 400, "^Date: .* GMT$")]
     public void Own_response_has_one_date(string requestLine, string fields, int status, string pattern)
     {
-        var action = new HttpAction.Return(200, "text/plain", "Date: in the body\r\n") { Fields = fields };
+        var action = new ReturnAction(200, "text/plain", "Date: in the body\r\n") { Fields = fields };
         using var proxy = new HttpProxyFixture(new HttpSettings { Rules = [new HttpRule(null, action)] });
         var client = proxy.Connect();
 

@@ -1,4 +1,5 @@
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.Http.HttpProxyFixture;
 
@@ -58,8 +59,8 @@ public sealed class ForwardedTests
         {
             Rules =
             [
-                new HttpRule(null, new HttpAction.DeleteHeader("X-Forwarded-For")),
-                new HttpRule(null, new HttpAction.DeleteHeader("Forwarded")),
+                new HttpRule(null, new DeleteHeaderAction("X-Forwarded-For")),
+                new HttpRule(null, new DeleteHeaderAction("Forwarded")),
             ],
         });
         using var client = plane.Connect();
@@ -78,8 +79,8 @@ public sealed class ForwardedTests
     public void X_Forwarded_Proto_from_a_rule_replaces_the_default(bool sets)
     {
         HttpAction rule = sets
-            ? new HttpAction.SetHeader("X-Forwarded-Proto", "https")
-            : new HttpAction.AddHeader("x-forwarded-proto", "https");
+            ? new SetHeaderAction("X-Forwarded-Proto", "https")
+            : new AddHeaderAction("x-forwarded-proto", "https");
         using var plane = new HttpProxyFixture(new HttpSettings { ForwardedFor = true, Rules = [new HttpRule(null, rule)] });
         using var client = plane.Connect();
         client.SendText("GET / HTTP/1.1\r\nHost: a\r\nX-Forwarded-Proto: ftp\r\n\r\n");

@@ -1,5 +1,6 @@
 using System.Net;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.Http.HttpProxyFixture;
 
@@ -75,10 +76,10 @@ public sealed class HttpReloadTests
         Assert.ThrowsAny<ArgumentException>(
             () =>
                 plane.Plane.OpenFrontend(
-                    plane.Frontend with { Http = new HttpSettings { Rules = [new HttpRule(condition, new HttpAction.Deny(403))] } }));
+                    plane.Frontend with { Http = new HttpSettings { Rules = [new HttpRule(condition, new DenyAction(403))] } }));
 
         plane.CompleteRequest();
     }
 
-    private static HttpSettings Denying() => new() { Rules = [new HttpRule(null, new HttpAction.Deny(403))] };
+    private static HttpSettings Denying() => new() { Rules = [new HttpRule(null, new DenyAction(403))] };
 }

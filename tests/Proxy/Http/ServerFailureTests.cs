@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Tests.Backends;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.Http.HttpProxyFixture;
@@ -220,7 +221,7 @@ public sealed class ServerFailureTests
     public void Killing_a_queued_session_logs_KQ()
     {
         using var plane =
-            new HttpProxyFixture(new HttpSettings { Rules = [new HttpRule(null, new HttpAction.UseBackend("other"))] }, maxConnections: 1);
+            new HttpProxyFixture(new HttpSettings { Rules = [new HttpRule(null, new UseBackendAction("other"))] }, maxConnections: 1);
         plane.Plane.ReplacePool(plane.Pool with { Name = "other" });
         (var first, var server) = plane.StartRequest();
         var second = plane.Connect();

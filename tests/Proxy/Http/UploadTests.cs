@@ -1,4 +1,4 @@
-using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Tests.Http2;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.Http.HttpProxyFixture;
@@ -79,7 +79,7 @@ public sealed class UploadTests
     public void Upload_is_discarded_while_a_long_local_response_waits_for_the_client()
     {
         const int Length = 16_000_000;
-        var file = new HttpAction.ReturnFile(new HttpAction.Return(200, "text/plain", ""), [.. new byte[Length]]);
+        var file = new ReturnAction(200, "text/plain", "") { Content = [.. new byte[Length]] };
         using var proxy = new HttpProxyFixture(new() { Rules = [new(null, file)] });
         var client = proxy.Connect();
         Assert.True(client.TrySendBulk($"PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: {Length}\r\n\r\n", Length));

@@ -5,6 +5,7 @@ using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 using HaActors.Net.Wire.Http2;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Scheduling;
 using HaActors.Proxy.Tests.Http;
 using HaActors.Tests.Shared;
@@ -44,7 +45,7 @@ internal sealed class NarrowLink : IDisposable
     public Http2TestPeer Client { get; }
 
     public static HttpRule Return(int length) =>
-        new(null, new HttpAction.ReturnFile(new(200, "text/plain", ""), [.. Encoding.ASCII.GetBytes(new string('x', length))]));
+        new(null, new ReturnAction(200, "text/plain", "") { Content = [.. Encoding.ASCII.GetBytes(new string('x', length))] });
 
     /// <summary>Sends a request, and returns when its response body waits in the proxy.</summary>
     public void Get(string? priority, int length = 2 * SendQueue.TurnSize)

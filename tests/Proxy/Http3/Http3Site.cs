@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Native.Quic;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Tests.Tls;
 using HaActors.Tests.Shared;
 
@@ -21,7 +22,7 @@ internal sealed class Http3Site : IDisposable
     public Http3Site(bool isLocal = false, long? memory = null)
     {
         Require();
-        var http = new HttpSettings { Rules = isLocal ? [new(null, new HttpAction.Return(200, "", ""))] : [] };
+        var http = new HttpSettings { Rules = isLocal ? [new(null, new ReturnAction(200, "", ""))] : [] };
         var tls = TlsTestSite.Settings(Authority.ForBind("first.test"), Authority.ForBind("localhost"));
         Proxy = new ProxyFixture(loops: 1, http: http, tls: tls, logSampling: 1, memory: memory);
         Proxy.UseServers(_listener = Proxy.Listen());

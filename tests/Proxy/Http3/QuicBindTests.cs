@@ -1,5 +1,6 @@
 using System.Net;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Proxy.Tests.Http3;
@@ -18,7 +19,7 @@ public sealed class QuicBindTests
         var download = site.RequestAsync(options, via: address);
         using var server = site.Accept(out _);
 
-        var forbidden = new HttpSettings { Rules = [new(null, new HttpAction.Return(403, "", ""))] };
+        var forbidden = new HttpSettings { Rules = [new(null, new ReturnAction(403, "", ""))] };
         site.Proxy.Plane.OpenFrontend(site.Frontend with { Name = "single", Binds = [address], Http = forbidden });
         Assert.Contains("[:status: 403]", await site.RequestAsync(via: address));
 

@@ -1,5 +1,6 @@
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Tests.Http;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.Http.HttpProxyFixture;
@@ -71,7 +72,7 @@ public sealed class HttpLogTests
     [InlineData(true, 200, "LR--")]
     public void Deny_rule_logs_termination_code_PR_and_return_rule_logs_LR(bool returns, int status, string code)
     {
-        HttpAction action = returns ? new HttpAction.Return(200, "text/plain", "hi") : new HttpAction.Deny(403);
+        HttpAction action = returns ? new ReturnAction(200, "text/plain", "hi") : new DenyAction(403);
         using var plane = new HttpProxyFixture(new HttpSettings { Rules = [new HttpRule(null, action)] });
         using var client = plane.Connect();
         client.SendText(Get);

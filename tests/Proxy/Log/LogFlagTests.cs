@@ -1,5 +1,6 @@
 using System.Text.Json;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Log;
 using HaActors.Proxy.Tests.Http;
 using HaActors.Tests.Shared;
@@ -36,7 +37,7 @@ public sealed class LogFlagTests
     private static string LineOf(string format)
     {
         using var plane = new HttpProxyFixture(
-            new HttpSettings { Rules = [new(null, new HttpAction.Deny(403))], RequestCaptures = [new("User-Agent", 64)] });
+            new HttpSettings { Rules = [new(null, new DenyAction(403))], RequestCaptures = [new("User-Agent", 64)] });
         plane.Plane.OpenFrontend(plane.Frontend with { LogFormat = format });
         plane.Connect().SendText("GET /a\\d]\" HTTP/1.1\r\nHost: a\r\nUser-Agent: b\\\r\n\r\n");
         return plane.NextLogLine();

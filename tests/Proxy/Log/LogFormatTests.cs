@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Log;
 using HaActors.Proxy.Tests.Http;
 using HaActors.Tests.Shared;
@@ -27,7 +28,7 @@ public sealed class LogFormatTests
         daemon.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         using var log = new SessionLog(new SyslogSink(new SyslogTarget(daemon.LocalEndPoint!, Facility: 16, "h1", "edge")));
         using var plane = new DataPlane(loops: 1, log);
-        using var model = new HttpProxyFixture(new HttpSettings { Rules = [new(null, new HttpAction.Deny(403))] });
+        using var model = new HttpProxyFixture(new HttpSettings { Rules = [new(null, new DenyAction(403))] });
         var endpoint = ProxyFixture.FreePort();
         plane.OpenFrontend(model.Frontend with { Binds = [endpoint], LogFormat = "combined" });
         using var client = new Socket(SocketType.Stream, ProtocolType.Tcp);
@@ -107,7 +108,7 @@ public sealed class LogFormatTests
 
     private static string LineOf(string format, string request)
     {
-        using var plane = new HttpProxyFixture(new HttpSettings { Rules = [new(null, new HttpAction.Deny(403))] });
+        using var plane = new HttpProxyFixture(new HttpSettings { Rules = [new(null, new DenyAction(403))] });
         plane.Plane.OpenFrontend(plane.Frontend with { LogFormat = format });
         plane.Connect().SendText($"{request}\r\n\r\n");
         return plane.NextLogLine();

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Log;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.ProxyFixture;
@@ -86,7 +87,7 @@ public sealed class SessionLogTests
         using var log = new SessionLog(sink);
         using var plane = new DataPlane(1, log);
         var endpoint = FreePort();
-        var http = new HttpSettings { Rules = [new HttpRule(null, new HttpAction.Return(200, "text/plain", "hi"))] };
+        var http = new HttpSettings { Rules = [new HttpRule(null, new ReturnAction(200, "text/plain", "hi"))] };
         plane.OpenFrontend(
             new FrontendSettings("www", [endpoint], "app", 10, new TrafficTimeouts(TestTimeout, TestTimeout, TestTimeout)) { Http = http });
         using var client = new Socket(SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = (int)TestTimeout.TotalMilliseconds };

@@ -1,5 +1,6 @@
 using HaActors.Net.Model;
 using HaActors.Net.Passwords;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Cache;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Folders;
@@ -20,14 +21,14 @@ public sealed class RequestPipelineTests
         + "Host: a\r\nX-Forwarded-Host: a\r\nX-Forwarded-Method: GET\r\n"
         + "X-Forwarded-Proto: http\r\nX-Forwarded-For: 127.0.0.1\r\nX-Real-IP: 127.0.0.1\r\nX-Forwarded-Uri: /\r\n\r\n";
 
-    private static readonly HttpRule ForwardAuth = new(null, new HttpAction.ForwardAuth("app", "/verify", []));
+    private static readonly HttpRule ForwardAuth = new(null, new ForwardAuthAction("app", "/verify", []));
 
     [Fact]
     public void Suspended_request_is_not_tested_again_by_a_rule_that_it_has_passed()
     {
         var period = TimeSpan.FromHours(1);
-        HttpRule track = new(null, new HttpAction.Track("t", period));
-        HttpRule deny = new(new HttpCondition.Rate("t", period, 1), new HttpAction.Deny(429));
+        HttpRule track = new(null, new TrackSourceAction("t", period));
+        HttpRule deny = new(new HttpCondition.Rate("t", period, 1), new DenyAction(429));
         using var proxy = new HttpProxyFixture(new() { Rules = [track, deny, ForwardAuth] });
         proxy.Connect().SendText(Get);
         var server = proxy.Accept();
@@ -46,7 +47,7 @@ public sealed class RequestPipelineTests
     {
         using var proxy = new HttpProxyFixture(pool: new()
         {
-            Rules = [new(null, new HttpAction.SetPath("/new")), ForwardAuth, new(null, new HttpAction.SetHeader("X", "%[path]"))],
+            Rules = [new(null, new SetPathAction("/new")), ForwardAuth, new(null, new SetHeaderAction("X", "%[path]"))],
         });
         proxy.Connect().SendText(Get);
         var server = proxy.Accept();
@@ -64,8 +65,8 @@ public sealed class RequestPipelineTests
     {
         using var proxy = new HttpProxyFixture(new()
         {
-            Rules = [ForwardAuth, new(null, new HttpAction.SetHeader("Host", "a")), new(null, new HttpAction.SetPath("/"))],
-            ResponseRules = [new(null, new HttpAction.DeleteHeader("Server"))],
+            Rules = [ForwardAuth, new(null, new SetHeaderAction("Host", "a")), new(null, new SetPathAction("/"))],
+            ResponseRules = [new(null, new DeleteHeaderAction("Server"))],
         });
         var client = proxy.Connect();
         client.SendText(Get);
@@ -97,7 +98,7 @@ public sealed class RequestPipelineTests
         var users = new UserList(new Dictionary<string, string> { ["a"] = PasswordHash.Create("b") });
         using var proxy = new HttpProxyFixture(new()
         {
-            Rules = [new(null, new HttpAction.BasicAuth(Users: users, Realm: "r")), new(null, new HttpAction.Return(204, "", ""))],
+            Rules = [new(null, new BasicAuthAction(Users: users, Realm: "r")), new(null, new ReturnAction(204, "", ""))],
         });
         var proceed = new ManualResetEventSlim();
         PasswordVerifier.Shared.TryAdd(new PasswordCheck(users, [.. "x:y"u8], 0, (_, _) => proceed.Wait(ProxyFixture.TestTimeout)));
@@ -141,7 +142,7 @@ public sealed class RequestPipelineTests
     [Fact]
     public void Content_of_a_stage_passes_response_rules_and_filters()
     {
-        using var proxy = new HttpProxyFixture(new() { ResponseRules = [new(null, new HttpAction.SetHeader("X", "1"))] });
+        using var proxy = new HttpProxyFixture(new() { ResponseRules = [new(null, new SetHeaderAction("X", "1"))] });
         proxy.Plane.RunOnEveryLoop((loop, _) =>
             loop.Layers.Add(new RequestPipeline(loop, [.. CreateStages(loop), new FooterStage(), new ContentStage()])));
         var client = new Http2TestPeer(proxy.Connect());

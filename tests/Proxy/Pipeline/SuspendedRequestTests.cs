@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Tests.Http;
 using HaActors.Tests.Shared;
 
@@ -12,7 +13,7 @@ public sealed class SuspendedRequestTests : IDisposable
         + "X-Forwarded-Proto: http\r\nX-Forwarded-For: 127.0.0.1\r\nX-Real-IP: 127.0.0.1\r\nX-Forwarded-Uri: /\r\n\r\n";
 
     private readonly HttpProxyFixture _proxy =
-        new(new HttpSettings { Rules = [new(null, new HttpAction.ForwardAuth("app", "/verify", []))] });
+        new(new HttpSettings { Rules = [new(null, new ForwardAuthAction("app", "/verify", []))] });
     private readonly Socket _client;
     private readonly Socket _service;
 
@@ -29,7 +30,7 @@ public sealed class SuspendedRequestTests : IDisposable
     [Fact]
     public void Request_waiting_for_an_external_service_completes_despite_a_reload_and_a_drain()
     {
-        _proxy.Plane.OpenFrontend(_proxy.Frontend with { Http = new HttpSettings { Rules = [new(null, new HttpAction.Deny(403))] } });
+        _proxy.Plane.OpenFrontend(_proxy.Frontend with { Http = new HttpSettings { Rules = [new(null, new DenyAction(403))] } });
         _proxy.SetStopping(true);
         _service.SendText("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nunfinished");
 

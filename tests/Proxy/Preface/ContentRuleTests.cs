@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Tests.Tls;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.ProxyFixture;
@@ -14,11 +15,11 @@ public sealed class ContentRuleTests : IDisposable
 {
     private static readonly HttpRule[] Routes =
     [
-        new(new HttpCondition.Payload(1, ["5348"]), new HttpAction.UseBackend("ssh")),
+        new(new HttpCondition.Payload(1, ["5348"]), new UseBackendAction("ssh")),
         new(
             new HttpCondition.FirstRequest(new HttpCondition.Text(HttpSubject.Path, "", HttpMatch.Begin, ["/files"], false)),
-            new HttpAction.UseBackend("files")),
-        new(new HttpCondition.FirstRequest(null), new HttpAction.UseBackend("web")),
+            new UseBackendAction("files")),
+        new(new HttpCondition.FirstRequest(null), new UseBackendAction("web")),
     ];
 
     private readonly TestCa _ca = new();
@@ -99,7 +100,7 @@ public sealed class ContentRuleTests : IDisposable
     [Fact]
     public void Accept_before_the_handshake_skips_a_deferred_reject()
     {
-        using var client = Connect(isTls: true, [new(null, new HttpAction.Allow()), Routes[0] with { Action = new HttpAction.Reject() }]);
+        using var client = Connect(isTls: true, [new(null, new AllowAction()), Routes[0] with { Action = new RejectAction() }]);
         client.Write("SSH"u8);
         using var server = Accept(_listeners["app"]);
 

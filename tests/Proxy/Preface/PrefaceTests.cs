@@ -7,6 +7,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Preface;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.ProxyFixture;
@@ -156,8 +157,8 @@ public sealed class PrefaceTests
         using var plane = new ProxyFixture(loops: 1);
         var listeners = NamedBackends(plane, text == "" ? TimeSpan.FromMilliseconds(50) : null,
         [
-            new HttpRule(new HttpCondition.FirstBytes(IsClientHello: true), new HttpAction.UseBackend("shop")),
-            new HttpRule(new HttpCondition.FirstBytes(IsClientHello: false), new HttpAction.UseBackend("wild")),
+            new HttpRule(new HttpCondition.FirstBytes(IsClientHello: true), new UseBackendAction("shop")),
+            new HttpRule(new HttpCondition.FirstBytes(IsClientHello: false), new UseBackendAction("wild")),
         ]);
         using var client = plane.Connect();
         client.Send(text is null ? await HelloOf("other.test") : Encoding.ASCII.GetBytes(text));
@@ -176,7 +177,7 @@ public sealed class PrefaceTests
     {
         using var plane = new ProxyFixture(loops: 1);
         var isAcme = new HttpCondition.Text(HttpSubject.Alpn, "", HttpMatch.Exact, ["acme-tls/1"], false);
-        var listeners = NamedBackends(plane, rules: [new HttpRule(isAcme, new HttpAction.UseBackend("shop"))]);
+        var listeners = NamedBackends(plane, rules: [new HttpRule(isAcme, new UseBackendAction("shop"))]);
         using var client = plane.Connect();
         client.Send(await HelloOf("other.test", offered.Split(',', StringSplitOptions.RemoveEmptyEntries)));
         using var server = Accept(listeners[backend]);

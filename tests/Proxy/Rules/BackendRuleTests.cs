@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Tests.Http;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.Http.HttpProxyFixture;
@@ -14,61 +15,61 @@ public sealed class BackendRuleTests
     /// <summary>Frontend rules, backend rules, and what the server receives for a request for /blog/a?q with X: forged.</summary>
     public static TheoryData<HttpRule[], HttpRule[], string, string> Chains => new()
     {
-        { [], [new(Blog, new HttpAction.ReplacePath("/blog/(.*)", @"/\1"))], "/a?q", "X: forged\r\n" },
+        { [], [new(Blog, new ReplacePathAction("/blog/(.*)", @"/\1"))], "/a?q", "X: forged\r\n" },
         {
-            [Do(new HttpAction.SetPath("/x%[path]"))],
-            [new(Blog, new HttpAction.SetPath("/never")), Do(new HttpAction.SetPath("%[path]/y"))],
+            [Do(new SetPathAction("/x%[path]"))],
+            [new(Blog, new SetPathAction("/never")), Do(new SetPathAction("%[path]/y"))],
             "/x/blog/a/y?q",
             "X: forged\r\n"
         },
         {
-            [Do(new HttpAction.ReplacePath("/blog/(.*)", @"/\1")), Do(new HttpAction.ReplacePath("^/(.)", @"/1/\1"))],
+            [Do(new ReplacePathAction("/blog/(.*)", @"/\1")), Do(new ReplacePathAction("^/(.)", @"/1/\1"))],
             [],
             "/1/a?q",
             "X: forged\r\n"
         },
         {
-            [Do(new HttpAction.SetHeader("X", "%[src]"))],
-            [Do(new HttpAction.SetHeader("Y", "%[hdr(x)]%[uri]"))],
+            [Do(new SetHeaderAction("X", "%[src]"))],
+            [Do(new SetHeaderAction("Y", "%[hdr(x)]%[uri]"))],
             "/blog/a?q",
             "X: 127.0.0.1\r\nY: 127.0.0.1/blog/a?q\r\n"
         },
         {
-            [Do(new HttpAction.SetHeader("X", "%[hdr(X)]2")), Do(new HttpAction.SetHeader("X", "%[hdr(X)]3"))],
+            [Do(new SetHeaderAction("X", "%[hdr(X)]2")), Do(new SetHeaderAction("X", "%[hdr(X)]3"))],
             [],
             "/blog/a?q",
             "X: forged23\r\n"
         },
         {
-            [Do(new HttpAction.DeleteHeader("X"))],
+            [Do(new DeleteHeaderAction("X"))],
             [
-                new(Has("X"), new HttpAction.AddHeader("Y", "1")),
-                new(new HttpCondition.Not(Has("X")), new HttpAction.AddHeader("X", "none")),
+                new(Has("X"), new AddHeaderAction("Y", "1")),
+                new(new HttpCondition.Not(Has("X")), new AddHeaderAction("X", "none")),
             ],
             "/blog/a?q",
             "X: none\r\n"
         },
         {
-            [Do(new HttpAction.SetVariable("txn.x", "%[hdr(X),upper]")), Do(new HttpAction.SetHeader("X", "%[var(txn.x)]"))],
+            [Do(new SetVariableAction("txn.x", "%[hdr(X),upper]")), Do(new SetHeaderAction("X", "%[var(txn.x)]"))],
             [],
             "/blog/a?q",
             "X: FORGED\r\n"
         },
         {
-            [Do(new HttpAction.ReplaceHeader("X", "^f(.*)", @"F\1%[src]"))],
-            [Do(new HttpAction.ReplaceHeader("x", "(127).0", @"\1")), Do(new HttpAction.ReplaceHeader("x", "none", ""))],
+            [Do(new ReplaceHeaderAction("X", "^f(.*)", @"F\1%[src]"))],
+            [Do(new ReplaceHeaderAction("x", "(127).0", @"\1")), Do(new ReplaceHeaderAction("x", "none", ""))],
             "/blog/a?q",
             "x: 127\r\n"
         },
         {
             [
-                Do(new HttpAction.ReplaceHeader("X", "none", "a")),
-                Do(new HttpAction.AddHeader("X", "2")),
-                Do(new HttpAction.ReplaceHeader("X", "[0-9]", @"\0\0")),
+                Do(new ReplaceHeaderAction("X", "none", "a")),
+                Do(new AddHeaderAction("X", "2")),
+                Do(new ReplaceHeaderAction("X", "[0-9]", @"\0\0")),
             ], [], "/blog/a?q", "X: forged\r\nX: 22\r\n"
         },
-        { [new(Blog, new HttpAction.Allow()), Do(new HttpAction.Deny(403))], [], "/blog/a?q", "X: forged\r\n" },
-        { [Do(new HttpAction.AddHeader("Y", "1"))], [new(Has("Y"), new HttpAction.DeleteHeader("Y"))], "/blog/a?q", "X: forged\r\n" },
+        { [new(Blog, new AllowAction()), Do(new DenyAction(403))], [], "/blog/a?q", "X: forged\r\n" },
+        { [Do(new AddHeaderAction("Y", "1"))], [new(Has("Y"), new DeleteHeaderAction("Y"))], "/blog/a?q", "X: forged\r\n" },
     };
 
     [Theory]
@@ -87,7 +88,7 @@ public sealed class BackendRuleTests
     public void Frontend_rules_see_the_original_request_by_default()
     {
         using var plane = new HttpProxyFixture(
-            new HttpSettings { Rules = [Do(new HttpAction.SetPath("/x")), Do(new HttpAction.SetHeader("X", "%[path]"))] });
+            new HttpSettings { Rules = [Do(new SetPathAction("/x")), Do(new SetHeaderAction("X", "%[path]"))] });
         using var client = plane.Connect();
         client.SendText(Get);
         using var server = plane.Accept();
@@ -97,7 +98,7 @@ public sealed class BackendRuleTests
     [Fact]
     public void Later_rules_see_the_host_set_by_a_rule()
     {
-        HttpRule[] rules = [Do(new HttpAction.SetHeader("Host", "inner")), Do(new HttpAction.SetHeader("X", "%[host]"))];
+        HttpRule[] rules = [Do(new SetHeaderAction("Host", "inner")), Do(new SetHeaderAction("X", "%[host]"))];
         using var plane = new HttpProxyFixture(pool: new HttpPoolSettings { Rules = [.. rules] });
         using var client = plane.Connect();
         client.SendText("GET http://outer/ HTTP/1.1\r\nHost: a\r\n\r\n");
@@ -112,7 +113,7 @@ public sealed class BackendRuleTests
         using var plane = new HttpProxyFixture(
             pool: new HttpPoolSettings
             {
-                Rules = [new(Blog, new HttpAction.Redirect(301, "/new")), Do(new HttpAction.Deny(404))],
+                Rules = [new(Blog, new RedirectAction(301, "/new")), Do(new DenyAction(404))],
                 ErrorFiles = pages,
             }, servers: 0);
         using var client = plane.Connect();
@@ -127,8 +128,8 @@ public sealed class BackendRuleTests
     public void Backend_response_rules_run_before_frontend_rules()
     {
         using var plane = new HttpProxyFixture(
-            new HttpSettings { ResponseRules = [Do(new HttpAction.SetHeader("X", "%[hdr(X)]2"))], RulesSeeChanges = true },
-            new HttpPoolSettings { ResponseRules = [Do(new HttpAction.SetHeader("X", "%[hdr(X)]1"))] });
+            new HttpSettings { ResponseRules = [Do(new SetHeaderAction("X", "%[hdr(X)]2"))], RulesSeeChanges = true },
+            new HttpPoolSettings { ResponseRules = [Do(new SetHeaderAction("X", "%[hdr(X)]1"))] });
         (var client, var server) = plane.StartRequest();
         server.SendText("HTTP/1.1 204 No\r\nX: 0\r\n\r\n");
         client.Expect("HTTP/1.1 204 No\r\nX: 012\r\n\r\n");
@@ -156,7 +157,7 @@ public sealed class BackendRuleTests
     [Fact]
     public void Request_gets_503_without_a_matching_use_backend_rule_or_a_default_backend()
     {
-        using var plane = new HttpProxyFixture(new HttpSettings { Rules = [new(Blog, new HttpAction.UseBackend("app"))] });
+        using var plane = new HttpProxyFixture(new HttpSettings { Rules = [new(Blog, new UseBackendAction("app"))] });
         plane.Plane.OpenFrontend(plane.Frontend with { Backend = "" });
         using var client = plane.Connect();
         client.SendText("GET /blog/ HTTP/1.1\r\nHost: a\r\n\r\n");
@@ -175,12 +176,12 @@ public sealed class BackendRuleTests
     {
         using var plane = new HttpProxyFixture(pool: new HttpPoolSettings
         {
-            Rules = [Do(new HttpAction.SetVariable("txn.origin", "%[hdr(Origin)]"))],
+            Rules = [Do(new SetVariableAction("txn.origin", "%[hdr(Origin)]"))],
             ResponseRules =
             [
                 new(
                     new HttpCondition.Text(HttpSubject.Variable, "txn.origin", HttpMatch.End, [".example"], false),
-                    new HttpAction.SetHeader("Access-Control-Allow-Origin", "%[var(txn.origin)]")),
+                    new SetHeaderAction("Access-Control-Allow-Origin", "%[var(txn.origin)]")),
             ],
         });
         (var client, var server) = plane.StartRequest("GET / HTTP/1.1\r\nHost: a\r\nOrigin: https://b.example\r\n\r\n");
@@ -202,7 +203,7 @@ public sealed class BackendRuleTests
         try
         {
             using var plane =
-                new HttpProxyFixture(new HttpSettings { Rules = [Do(new HttpAction.Redirect(302, $"%[path,{map}({file},none)]"))] });
+                new HttpProxyFixture(new HttpSettings { Rules = [Do(new RedirectAction(302, $"%[path,{map}({file},none)]"))] });
             using var client = plane.Connect();
             client.SendText("GET /x HTTP/1.1\r\nHost: a\r\n\r\n");
             client.Expect("HTTP/1.1 302 Found\r\nContent-Length: 0\r\nLocation: /new/x\r\n\r\n");
@@ -225,7 +226,7 @@ public sealed class BackendRuleTests
     [InlineData("%[path,regsub(/,-)] %[path,regsub(/,-,g)] %[path,regsub(none,1)]", "-x//y -x--y /x//y")]
     public void Converters_extract_parts_of_the_request(string text, string location)
     {
-        using var plane = new HttpProxyFixture(new HttpSettings { Rules = [Do(new HttpAction.Redirect(302, text))] });
+        using var plane = new HttpProxyFixture(new HttpSettings { Rules = [Do(new RedirectAction(302, text))] });
         using var client = plane.Connect();
         client.SendText("GET /x//y HTTP/1.1\r\nHost: A.b:81\r\n\r\n");
         client.Expect($"HTTP/1.1 302 Found\r\nContent-Length: 0\r\nLocation: {location}\r\n\r\n");

@@ -1,5 +1,6 @@
 using System.Net;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Limits;
 using HaActors.Proxy.Tests.Http;
 using HaActors.Tests.Shared;
@@ -17,7 +18,7 @@ public sealed class ConnectionRuleTests
     [InlineData(true)]
     public void Client_that_a_rule_rejects_is_reset_and_counted(bool isHttp)
     {
-        using var plane = With(isHttp, new HttpRule(Loopback, new HttpAction.Reject()));
+        using var plane = With(isHttp, new HttpRule(Loopback, new RejectAction()));
         plane.UseServers(plane.Listen());
 
         using var client = plane.Connect();
@@ -31,9 +32,9 @@ public sealed class ConnectionRuleTests
     {
         using var plane = With(
             false,
-            new HttpRule(Loopback, new HttpAction.Allow()),
-            new HttpRule(null, new HttpAction.Reject()),
-            new HttpRule(null, new HttpAction.UseBackend("other")));
+            new HttpRule(Loopback, new AllowAction()),
+            new HttpRule(null, new RejectAction()),
+            new HttpRule(null, new UseBackendAction("other")));
         using var listener = plane.Listen();
         plane.Plane.ReplacePool(Pool(0, listener) with { Name = "other" });
         using var client = plane.Connect();
@@ -51,8 +52,8 @@ public sealed class ConnectionRuleTests
     {
         using var plane = With(
             isHttp,
-            new HttpRule(null, new HttpAction.Track("t", TimeSpan.FromSeconds(10))),
-            new HttpRule(new HttpCondition.Connections("t", 2), new HttpAction.Reject()));
+            new HttpRule(null, new TrackSourceAction("t", TimeSpan.FromSeconds(10))),
+            new HttpRule(new HttpCondition.Connections("t", 2), new RejectAction()));
         using var listener = plane.Listen();
         TwoConnectionLimit.AssertEnforced(plane, listener, isHttp ? HttpProxyFixture.Get : "hello");
     }
@@ -62,8 +63,8 @@ public sealed class ConnectionRuleTests
     {
         using var plane = With(
             false,
-            new HttpRule(null, new HttpAction.Track("t", TimeSpan.FromHours(1))),
-            new HttpRule(new HttpCondition.Rate("t", TimeSpan.FromHours(1), 2), new HttpAction.Reject()));
+            new HttpRule(null, new TrackSourceAction("t", TimeSpan.FromHours(1))),
+            new HttpRule(new HttpCondition.Rate("t", TimeSpan.FromHours(1), 2), new RejectAction()));
         plane.UseServers(plane.Listen());
         for (var i = 0; i < 2; i++)
             plane.Connect().Dispose();

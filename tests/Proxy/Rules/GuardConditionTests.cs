@@ -1,4 +1,5 @@
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 
 namespace HaActors.Proxy.Tests.Rules;
 
@@ -16,18 +17,18 @@ public sealed class GuardConditionTests(RuleDriver driver) : IClassFixture<RuleD
     [InlineData("/public/../admin", false)]
     public void Exception_holds_only_if_both_forms_of_the_path_match(string target, bool isAdmitted)
     {
-        var deny = new HttpAction.Deny(403);
+        var deny = new DenyAction(403);
         var isPublicVariable = new HttpCondition.Text(HttpSubject.Variable, "txn.p", HttpMatch.Begin, ["/public/"], false);
         var hasFlag = new HttpCondition.Text(HttpSubject.Variable, "txn.f", HttpMatch.Exact, ["1"], false);
-        var setFlag = new HttpAction.SetVariable("txn.f", "1");
+        var setFlag = new SetVariableAction("txn.f", "1");
         HttpRule[][] forms =
         [
             [new(new HttpCondition.Not(IsPublic), deny)],
-            [new(IsPublic, new HttpAction.Allow()), new(null, deny)],
-            [new(null, new HttpAction.SetVariable("txn.p", "%[path]")), new(new HttpCondition.Not(isPublicVariable), deny)],
+            [new(IsPublic, new AllowAction()), new(null, deny)],
+            [new(null, new SetVariableAction("txn.p", "%[path]")), new(new HttpCondition.Not(isPublicVariable), deny)],
             [new(IsPublic, setFlag), new(new HttpCondition.Not(hasFlag), deny)],
             [new(new HttpCondition.Not(IsPublic), setFlag), new(hasFlag, deny)],
-            [new(null, setFlag), new(IsPublic, new HttpAction.SetVariable("txn.f", "0")), new(hasFlag, deny)],
+            [new(null, setFlag), new(IsPublic, new SetVariableAction("txn.f", "0")), new(hasFlag, deny)],
         ];
 
         Assert.All(forms, rules => Assert.Equal(isAdmitted, driver.Apply(target, "Host: h", rules).Response is null));

@@ -1,5 +1,6 @@
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Tests.Http;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.Http.HttpProxyFixture;
@@ -12,16 +13,16 @@ public sealed class HeaderRuleTests
     /// <summary>Rules in order, and the headers that the server receives after the request's own Host.</summary>
     public static TheoryData<HttpAction[], string> Chains => new()
     {
-        { [new HttpAction.SetHeader("X-Role", "guest"), new HttpAction.SetHeader("x-role", "admin")], "x-role: admin\r\n" },
+        { [new SetHeaderAction("X-Role", "guest"), new SetHeaderAction("x-role", "admin")], "x-role: admin\r\n" },
         {
-            [new HttpAction.AddHeader("X", "1"), new HttpAction.AddHeader("XY", "2"), new HttpAction.SetHeader("X", "3")],
+            [new AddHeaderAction("X", "1"), new AddHeaderAction("XY", "2"), new SetHeaderAction("X", "3")],
             "XY: 2\r\nX: 3\r\n"
         },
-        { [new HttpAction.AddHeader("X", "1"), new HttpAction.AddHeader("X", "2")], "X: 1\r\nX: 2\r\n" },
+        { [new AddHeaderAction("X", "1"), new AddHeaderAction("X", "2")], "X: 1\r\nX: 2\r\n" },
         {
             [
-                new HttpAction.AddHeader("X", "1"), new HttpAction.AddHeader("Y", "X: 1"), new HttpAction.AddHeader("X", "2"),
-                new HttpAction.DeleteHeader("X"),
+                new AddHeaderAction("X", "1"), new AddHeaderAction("Y", "X: 1"), new AddHeaderAction("X", "2"),
+                new DeleteHeaderAction("X"),
             ], "Y: X: 1\r\n"
         },
     };
@@ -30,9 +31,9 @@ public sealed class HeaderRuleTests
     public void Headers_of_a_request_are_set_added_and_deleted()
     {
         using var plane = new HttpProxyFixture(With(
-            new HttpAction.SetHeader("X-One", "%[src]"),
-            new HttpAction.AddHeader("X-Two", "b"),
-            new HttpAction.DeleteHeader("x-three")));
+            new SetHeaderAction("X-One", "%[src]"),
+            new AddHeaderAction("X-Two", "b"),
+            new DeleteHeaderAction("x-three")));
         using var client = plane.Connect();
         client.SendText("GET / HTTP/1.1\r\nHost: a\r\nx-one: 1\r\nX-Two: a\r\nX-Three: 3\r\nX-ONE: 2\r\n\r\n");
         using var server = plane.Accept();
@@ -55,7 +56,7 @@ public sealed class HeaderRuleTests
     [InlineData("GET http://b/ HTTP/1.1\r\nHost: a\r\nX: 1\r\n\r\n")]
     public void Host_header_set_by_a_rule_replaces_every_earlier_host(string request)
     {
-        using var plane = new HttpProxyFixture(With(new HttpAction.SetHeader("Host", "outer"), new HttpAction.SetHeader("Host", "inner")));
+        using var plane = new HttpProxyFixture(With(new SetHeaderAction("Host", "outer"), new SetHeaderAction("Host", "inner")));
         using var client = plane.Connect();
         client.SendText(request);
         using var server = plane.Accept();
@@ -66,7 +67,7 @@ public sealed class HeaderRuleTests
     [Fact]
     public void Host_header_set_by_one_rule_and_deleted_by_the_next_is_not_forwarded()
     {
-        using var plane = new HttpProxyFixture(With(new HttpAction.SetHeader("Host", "b"), new HttpAction.DeleteHeader("Host")));
+        using var plane = new HttpProxyFixture(With(new SetHeaderAction("Host", "b"), new DeleteHeaderAction("Host")));
         using var client = plane.Connect();
         client.SendText(Get);
         using var server = plane.Accept();
@@ -80,8 +81,8 @@ public sealed class HeaderRuleTests
         {
             ResponseRules =
             [
-                new HttpRule(null, new HttpAction.SetHeader("Server", "ha")),
-                new HttpRule(new HttpCondition.Status(500, 599), new HttpAction.AddHeader("X-Bad", "%[hdr(Server)]")),
+                new HttpRule(null, new SetHeaderAction("Server", "ha")),
+                new HttpRule(new HttpCondition.Status(500, 599), new AddHeaderAction("X-Bad", "%[hdr(Server)]")),
             ],
         });
         (var client, var server) = plane.StartRequest();
@@ -93,7 +94,7 @@ public sealed class HeaderRuleTests
     [Fact]
     public void Response_is_replaced_by_502_when_headers_added_by_rules_exceed_the_size_limit()
     {
-        var set = new HttpAction.SetHeader("X", new string('x', NodeSettings.MinBufferSize - 4096) + "%[hdr(Y)]");
+        var set = new SetHeaderAction("X", new string('x', NodeSettings.MinBufferSize - 4096) + "%[hdr(Y)]");
         using var plane = new HttpProxyFixture(new HttpSettings { ResponseRules = [new HttpRule(null, set)] });
         (var client, var server) = plane.StartRequest();
         server.SendText($"HTTP/1.1 200 OK\r\nY: {new string('y', 4096 - 3)}\r\nContent-Length: 2\r\n\r\nok");

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Tests.Http;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.Http.HttpProxyFixture;
@@ -12,7 +13,7 @@ namespace HaActors.Proxy.Tests.Rules;
 
 public sealed class HttpRuleTests
 {
-    private static readonly HttpAction Hit = new HttpAction.Return(200, "text/plain", "hit");
+    private static readonly HttpAction Hit = new ReturnAction(200, "text/plain", "hit");
 
     public static TheoryData<HttpCondition, string, bool> Conditions => new()
     {
@@ -100,7 +101,7 @@ public sealed class HttpRuleTests
     public void Return_rule_sends_its_headers()
     {
         using var plane =
-            new HttpProxyFixture(With(new HttpRule(null, new HttpAction.Return(204, "text/plain", "") { Fields = "Allow: GET\r\n" })));
+            new HttpProxyFixture(With(new HttpRule(null, new ReturnAction(204, "text/plain", "") { Fields = "Allow: GET\r\n" })));
         using var client = plane.Connect();
         client.SendText(Get);
         client.Expect("HTTP/1.1 204 No Content\r\nAllow: GET\r\n\r\n");
@@ -112,7 +113,7 @@ public sealed class HttpRuleTests
     public void Empty_error_page_closes_the_connection_without_a_response()
     {
         using var plane = new HttpProxyFixture(
-            With(new HttpRule(null, new HttpAction.Deny(403))) with
+            With(new HttpRule(null, new DenyAction(403))) with
             {
                 ErrorFiles = ImmutableDictionary<int, ImmutableArray<byte>>.Empty.Add(403, []),
             });
@@ -125,8 +126,8 @@ public sealed class HttpRuleTests
     public void First_matching_use_backend_rule_wins()
     {
         using var plane = new HttpProxyFixture(With(
-            new HttpRule(Path(HttpMatch.Begin, "/api"), new HttpAction.UseBackend("api")),
-            new HttpRule(null, new HttpAction.UseBackend("rest"))));
+            new HttpRule(Path(HttpMatch.Begin, "/api"), new UseBackendAction("api")),
+            new HttpRule(null, new UseBackendAction("rest"))));
         using var api = new Socket(SocketType.Stream, ProtocolType.Tcp);
         api.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         api.Listen();
@@ -158,7 +159,7 @@ public sealed class HttpRuleTests
     [InlineData("GET http://b/x HTTP/1.1\r\nHost: h\r\n\r\n", "//%[hdr(host)]", "//b")]
     public void Redirect_rule_builds_the_expected_Location_header(string request, string format, string location)
     {
-        using var plane = new HttpProxyFixture(With(new HttpRule(null, new HttpAction.Redirect(301, format))));
+        using var plane = new HttpProxyFixture(With(new HttpRule(null, new RedirectAction(301, format))));
         using var client = plane.Connect();
         for (var i = 0; i < 2; i++)
         {
@@ -170,7 +171,7 @@ public sealed class HttpRuleTests
     [Fact]
     public void Denied_request_gets_the_error_page()
     {
-        using var plane = new HttpProxyFixture(With(new HttpRule(null, new HttpAction.Deny(403))) with
+        using var plane = new HttpProxyFixture(With(new HttpRule(null, new DenyAction(403))) with
         {
             ErrorFiles =
                 ImmutableDictionary<int, ImmutableArray<byte>>.Empty.Add(403, [.. "HTTP/1.1 403 Go away\r\nContent-Length: 0\r\n\r\n"u8]),
@@ -198,7 +199,7 @@ public sealed class HttpRuleTests
     [Fact]
     public void Set_path_rule_replaces_the_path_and_keeps_the_query_string()
     {
-        using var plane = new HttpProxyFixture(With(new HttpRule(null, new HttpAction.SetPath("/new%[path]"))));
+        using var plane = new HttpProxyFixture(With(new HttpRule(null, new SetPathAction("/new%[path]"))));
         using var client = plane.Connect();
         client.SendText("GET /set?q HTTP/1.1\r\nHost: a\r\n\r\n");
         using var server = plane.Accept();
@@ -216,7 +217,7 @@ public sealed class HttpRuleTests
     [InlineData("^/([^/]*)/(.*)$", @"/%[method]/\2/\1", "/a/b/c", "/GET/b/c/a")]
     public void Replace_path_replaces_the_whole_path_when_the_regex_matches(string regex, string with, string target, string server)
     {
-        using var plane = new HttpProxyFixture(With(new HttpRule(null, new HttpAction.ReplacePath(regex, with))));
+        using var plane = new HttpProxyFixture(With(new HttpRule(null, new ReplacePathAction(regex, with))));
         using var client = plane.Connect();
         client.SendText($"GET {target} HTTP/1.1\r\nHost: a\r\n\r\n");
         using var accepted = plane.Accept();
@@ -226,7 +227,7 @@ public sealed class HttpRuleTests
     [Fact]
     public void Set_path_rule_gives_500_if_a_header_value_would_inject_spaces_into_the_request_line()
     {
-        using var plane = new HttpProxyFixture(With(new HttpRule(null, new HttpAction.SetPath("/%[hdr(X)]"))));
+        using var plane = new HttpProxyFixture(With(new HttpRule(null, new SetPathAction("/%[hdr(X)]"))));
         using var client = plane.Connect();
         client.SendText("GET / HTTP/1.1\r\nHost: a\r\nX: a HTTP/1.1 b\r\n\r\n");
         Assert.StartsWith("HTTP/1.1 500 ", client.ReceiveToEnd());

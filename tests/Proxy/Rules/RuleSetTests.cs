@@ -1,6 +1,6 @@
 using System.Text;
 using HaActors.Net.Model;
-using static HaActors.Net.Model.HttpAction;
+using HaActors.Proxy.Actions;
 
 namespace HaActors.Proxy.Tests.Rules;
 
@@ -8,14 +8,23 @@ public sealed class RuleSetTests(RuleDriver rules) : IClassFixture<RuleDriver>
 {
     public static TheoryData<HttpAction[], string, string> HeaderActions => new()
     {
-        { [new AddHeader("A", "3")], "Host|A|B", "A: 3\r\n" },
-        { [new AddHeader("A", "3"), new AddHeader("AB", "4"), new SetHeader("a", "%[hdr(A)]5")], "Host|B", "AB: 4\r\na: 35\r\n" },
-        { [new AddHeader("C", "3"), new AddHeader("A", "4"), new AddHeader("A", "5"), new DeleteHeader("a")], "Host|B", "C: 3\r\n" },
-        { [new ReplaceHeader("A", "(1)", @"\1\\x")], "Host|B", "A: 1\\x\r\n" },
-        { [new ReplaceHeader("A", "2", "x")], "Host|A|B", "" },
-        { [new DeleteHeader("A"), new ReplaceHeader("A", "1", "x")], "Host|B", "" },
+        { [new AddHeaderAction("A", "3")], "Host|A|B", "A: 3\r\n" },
         {
-            [new AddHeader("C", "3"), new AddHeader("B", "4"), new AddHeader("B", "3"), new ReplaceHeader("B", "(3)", @"\1x")],
+            [new AddHeaderAction("A", "3"), new AddHeaderAction("AB", "4"), new SetHeaderAction("a", "%[hdr(A)]5")],
+            "Host|B", "AB: 4\r\na: 35\r\n"
+        },
+        {
+            [new AddHeaderAction("C", "3"), new AddHeaderAction("A", "4"), new AddHeaderAction("A", "5"), new DeleteHeaderAction("a")],
+            "Host|B", "C: 3\r\n"
+        },
+        { [new ReplaceHeaderAction("A", "(1)", @"\1\\x")], "Host|B", "A: 1\\x\r\n" },
+        { [new ReplaceHeaderAction("A", "2", "x")], "Host|A|B", "" },
+        { [new DeleteHeaderAction("A"), new ReplaceHeaderAction("A", "1", "x")], "Host|B", "" },
+        {
+            [
+                new AddHeaderAction("C", "3"), new AddHeaderAction("B", "4"), new AddHeaderAction("B", "3"),
+                new ReplaceHeaderAction("B", "(3)", @"\1x"),
+            ],
             "Host|A|B",
             "C: 3\r\nB: 4\r\nB: 3x\r\n"
         },
@@ -31,24 +40,28 @@ public sealed class RuleSetTests(RuleDriver rules) : IClassFixture<RuleDriver>
     }
 
     [Fact]
+    public void Login_prints_without_its_query() => Assert.DoesNotContain("secret", $"{new ForwardAuthAction("a", "/verify?secret", [])}");
+
+    [Fact]
     public void First_matching_deny_rule_skips_the_remaining_rules()
     {
         var result = rules.Apply(
-            "/", "Host: h", [new(new HttpCondition.Tls(), new Deny(400)), .. Always(new Deny(403), new AddHeader("A", "1"))]);
+            "/", "Host: h",
+            [new(new HttpCondition.Tls(), new DenyAction(400)), .. Always(new DenyAction(403), new AddHeaderAction("A", "1"))]);
 
-        Assert.Equal((new Deny(403), 0), (result.Response, result.Changes.Headers.Length));
+        Assert.Equal((new DenyAction(403), 0), (result.Response, result.Changes.Headers.Length));
     }
 
     [Fact]
     public void Allow_rule_skips_a_later_deny_rule() =>
-        Assert.Null(rules.Apply("/", "Host: h", Always(new Allow(), new Deny(403))).Response);
+        Assert.Null(rules.Apply("/", "Host: h", Always(new AllowAction(), new DenyAction(403))).Response);
 
     [Theory]
     [InlineData("/old/a%2Fb?q", "/new/a%2Fb?q")]
     [InlineData("/%6Fld/a?q", "/new/a?q")]
     [InlineData("/%6Fther", "")]
     public void Replace_path_rule_matches_the_raw_path_first_and_then_the_normalized_path(string target, string replaced) => Assert.Equal(
-        replaced, Text(rules.Apply(target, "Host: h", Always(new ReplacePath("^/old(.*)", @"/new\1"))).Changes.Target));
+        replaced, Text(rules.Apply(target, "Host: h", Always(new ReplacePathAction("^/old(.*)", @"/new\1"))).Changes.Target));
 
     [Theory]
     [InlineData("/a", false)]
@@ -57,17 +70,17 @@ public sealed class RuleSetTests(RuleDriver rules) : IClassFixture<RuleDriver>
     [InlineData("/a b", true)]
     [InlineData("/a?b", true)]
     public void Set_path_rule_fails_if_the_new_value_is_not_a_valid_path(string value, bool fails) =>
-        Assert.Equal(fails, rules.Apply("/", $"Host: h|A: {value}", Always(new SetPath("%[fhdr(A)]"))).Changes.Failed);
+        Assert.Equal(fails, rules.Apply("/", $"Host: h|A: {value}", Always(new SetPathAction("%[fhdr(A)]"))).Changes.Failed);
 
     [Fact]
     public void Request_stays_marked_as_failed_after_an_oversized_header_rewrite_even_if_later_rules_succeed()
     {
         var actions = Always(
-            new AddHeader("B", "%[fhdr(A)]%[fhdr(A)]"),
-            new AddHeader("C", "1"),
-            new ReplaceHeader("Host", "h", "i"),
-            new SetVariable("v", "1"),
-            new SetPath("/a"));
+            new AddHeaderAction("B", "%[fhdr(A)]%[fhdr(A)]"),
+            new AddHeaderAction("C", "1"),
+            new ReplaceHeaderAction("Host", "h", "i"),
+            new SetVariableAction("v", "1"),
+            new SetPathAction("/a"));
 
         Assert.True(rules.Apply("/", $"Host: h|A: {new string('a', 9000)}", actions).Changes.Failed);
     }
@@ -77,7 +90,8 @@ public sealed class RuleSetTests(RuleDriver rules) : IClassFixture<RuleDriver>
     [InlineData("Missing", "first")]
     public void Variable_is_replaced_unless_the_new_value_is_empty(string header, string value)
     {
-        var actions = Always(new SetVariable("v", "first"), new SetVariable("v", $"%[hdr({header})]"), new AddHeader("V", "%[var(v)]"));
+        var actions = Always(
+            new SetVariableAction("v", "first"), new SetVariableAction("v", $"%[hdr({header})]"), new AddHeaderAction("V", "%[var(v)]"));
 
         Assert.Equal($"V: {value}\r\n", Text(rules.Apply("/", "Host: h|A: 1", actions).Changes.Headers.All));
     }
@@ -88,9 +102,9 @@ public sealed class RuleSetTests(RuleDriver rules) : IClassFixture<RuleDriver>
     [InlineData("a.test/a", false)]
     public void Variable_condition_matches_both_the_raw_and_the_normalized_value(string value, bool matches)
     {
-        var deny = new HttpRule(new HttpCondition.Text(HttpSubject.Variable, "v", HttpMatch.Exact, [value], false), new Deny(403));
+        var deny = new HttpRule(new HttpCondition.Text(HttpSubject.Variable, "v", HttpMatch.Exact, [value], false), new DenyAction(403));
 
-        var result = rules.Apply("/%61?%62", "Host: A.test:80", new HttpRule(null, new SetVariable("v", "%[host]%[uri]")), deny);
+        var result = rules.Apply("/%61?%62", "Host: A.test:80", new HttpRule(null, new SetVariableAction("v", "%[host]%[uri]")), deny);
 
         Assert.Equal(matches, result.Response is not null);
     }
@@ -100,7 +114,7 @@ public sealed class RuleSetTests(RuleDriver rules) : IClassFixture<RuleDriver>
     [InlineData("^(h)$", "")]
     public void Replace_header_on_Host_uses_the_host_of_an_absolute_URL(string regex, string added)
     {
-        var changes = rules.Apply("http://a/", "Host: h", Always(new ReplaceHeader("Host", regex, @"\1.test"))).Changes;
+        var changes = rules.Apply("http://a/", "Host: h", Always(new ReplaceHeaderAction("Host", regex, @"\1.test"))).Changes;
 
         Assert.Equal((added, added.Length > 0, false), (Text(changes.Headers.All), changes.SetsHost, changes.Failed));
     }
@@ -112,8 +126,8 @@ public sealed class RuleSetTests(RuleDriver rules) : IClassFixture<RuleDriver>
     public void Rule_result_records_that_Host_Date_or_X_Forwarded_Proto_was_set_unless_a_later_rule_deletes_the_header(
         string name, bool host, bool protocol, bool date)
     {
-        var set = rules.Apply("/", "Host: h", Always(new SetHeader(name, "a"))).Changes;
-        var deleted = rules.Apply("/", "Host: h", Always(new SetHeader(name, "a"), new DeleteHeader(name))).Changes;
+        var set = rules.Apply("/", "Host: h", Always(new SetHeaderAction(name, "a"))).Changes;
+        var deleted = rules.Apply("/", "Host: h", Always(new SetHeaderAction(name, "a"), new DeleteHeaderAction(name))).Changes;
 
         Assert.Equal((host, protocol, date), (set.SetsHost, set.SetsProtocol, set.SetsDate));
         Assert.False(deleted.SetsHost || deleted.SetsProtocol || deleted.SetsDate);

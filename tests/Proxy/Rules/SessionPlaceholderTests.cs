@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Authentication;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Tests.Http;
 using HaActors.Proxy.Tests.Tls;
 using HaActors.Tests.Shared;
@@ -42,7 +43,7 @@ public sealed class SessionPlaceholderTests : IDisposable
     public void Server_name_follows_a_retry_on_status()
     {
         using var proxy = new HttpProxyFixture(
-            new() { ResponseRules = [new(null, new HttpAction.SetHeader("X", "%[fe_name]/%[be_name]/%[srv_name]"))] },
+            new() { ResponseRules = [new(null, new SetHeaderAction("X", "%[fe_name]/%[be_name]/%[srv_name]"))] },
             new() { RetryStatuses = [503] },
             servers: 2);
         var (client, first) = proxy.StartRequest();
@@ -56,9 +57,9 @@ public sealed class SessionPlaceholderTests : IDisposable
     [Fact]
     public void Route_trace_expands_the_names()
     {
-        var set = new HttpAction.SetHeader("X", "%[fe_name]/%[be_name]/%[ssl_fc_cipher]/%[uuid]");
+        var set = new SetHeaderAction("X", "%[fe_name]/%[be_name]/%[ssl_fc_cipher]/%[uuid]");
         var isNamed = new HttpCondition.Text(HttpSubject.Header, "X", HttpMatch.Begin, ["www/app//"], false);
-        using var proxy = new HttpProxyFixture(pool: new() { Rules = [new(null, set), new(isNamed, new HttpAction.Deny(403))] });
+        using var proxy = new HttpProxyFixture(pool: new() { Rules = [new(null, set), new(isNamed, new DenyAction(403))] });
         var steps = proxy.Plane.TraceRoute(new("www", IPAddress.Loopback, new IPEndPoint(IPAddress.Loopback, 443), "a", Get));
         Assert.Equal(new("result", "The proxy denies the request with status 403."), steps[^1]);
     }
@@ -84,7 +85,7 @@ public sealed class SessionPlaceholderTests : IDisposable
 
     private ProxyFixture RedirectTo(string location) => new(
         loops: 1,
-        http: new HttpSettings { Rules = [new(null, new HttpAction.Redirect(Code: 302, Location: location))] },
+        http: new HttpSettings { Rules = [new(null, new RedirectAction(Code: 302, Location: location))] },
         tls: new TlsBindSettings([_authority.ForBind("localhost")], ["h2", "http/1.1"], TlsVersion.Tls12, null, false));
 
     private static HttpClient CreateClient(SslProtocols tls, string http)

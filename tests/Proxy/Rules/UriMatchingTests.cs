@@ -1,4 +1,5 @@
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Tests.Http;
 using HaActors.Proxy.Tests.Http2;
 using HaActors.Tests.Shared;
@@ -95,13 +96,13 @@ public sealed class UriMatchingTests : IDisposable
     [InlineData("//%61pi/users", "/v2/users")]
     [InlineData("/api/../secret", "/secret")]
     public void Replace_path_matches_equivalent_encodings_and_keeps_escapes(string target, string received) =>
-        AssertForwards(new HttpSettings { Rules = [new(null, new HttpAction.ReplacePath("^/api/(.*)", @"/v2/\1"))] }, target, received);
+        AssertForwards(new HttpSettings { Rules = [new(null, new ReplacePathAction("^/api/(.*)", @"/v2/\1"))] }, target, received);
 
     [Fact]
     public void Backend_rule_matches_the_normalized_form_of_a_rewritten_path()
     {
         using var plane = new HttpProxyFixture(
-            new HttpSettings { Rules = [new(null, new HttpAction.SetPath("/app%[path]"))] },
+            new HttpSettings { Rules = [new(null, new SetPathAction("/app%[path]"))] },
             new HttpPoolSettings { Rules = Deny(Path(HttpMatch.Begin, "/app/admin")).Rules });
         var client = plane.Connect();
         client.SendText(Request("//%61dmin"));
@@ -119,7 +120,7 @@ public sealed class UriMatchingTests : IDisposable
     public void Map_lookup_uses_the_normalized_value_and_other_placeholders_use_the_raw_value(
         string text, string target, string host, string expected)
     {
-        using var plane = new HttpProxyFixture(WithMap(new HttpAction.Redirect(302, text.Replace("MAP", _map))));
+        using var plane = new HttpProxyFixture(WithMap(new RedirectAction(302, text.Replace("MAP", _map))));
         var client = plane.Connect();
         client.SendText(Request(target, host));
         client.Expect($"HTTP/1.1 302 Found\r\nContent-Length: 0\r\nLocation: {expected}\r\n");
@@ -129,13 +130,13 @@ public sealed class UriMatchingTests : IDisposable
     public void Condition_on_a_variable_matches_the_normalized_form()
     {
         var guarded = new HttpCondition.Text(HttpSubject.Variable, "base", HttpMatch.Begin, ["b.example/admin"], false);
-        Assert.True(IsDenied(WithMap(new HttpAction.Deny(403), guarded), "/%61dmin", "B.example.:80"));
+        Assert.True(IsDenied(WithMap(new DenyAction(403), guarded), "/%61dmin", "B.example.:80"));
     }
 
     [Fact]
     public void Rate_limit_counts_equivalent_encodings_together()
     {
-        using var plane = new HttpProxyFixture(new HttpSettings { Rules = [new(null, new HttpAction.Return(204, "", ""))] });
+        using var plane = new HttpProxyFixture(new HttpSettings { Rules = [new(null, new ReturnAction(204, "", ""))] });
         var limit = new LimitSettings(
             "login", new(StickKey.Header, "Host"), LimitCount.Requests, 2, TimeSpan.FromHours(1), new LimitAction.Deny(429));
         plane.Plane.OpenFrontend(plane.Frontend with { Limits = [limit with { When = Path(HttpMatch.Exact, "/login") }] });
@@ -150,10 +151,10 @@ public sealed class UriMatchingTests : IDisposable
     [Fact]
     public void Normalized_matching_allocates_nothing_on_the_event_loop()
     {
-        var settings = WithMap(new HttpAction.SetHeader("X-Site", $"%[host,map({_map})]%[path,map_beg({_map})]"));
+        var settings = WithMap(new SetHeaderAction("X-Site", $"%[host,map({_map})]%[path,map_beg({_map})]"));
         var host = new HttpCondition.Text(HttpSubject.Header, "Host", HttpMatch.End, [".example"], false);
         var when = new HttpCondition.All([host, Path(HttpMatch.Regex, "^/admin")]);
-        using var plane = new HttpProxyFixture(settings with { Rules = settings.Rules.Add(new(when, new HttpAction.Return(204, "", ""))) });
+        using var plane = new HttpProxyFixture(settings with { Rules = settings.Rules.Add(new(when, new ReturnAction(204, "", ""))) });
         plane.Plane.OpenFrontend(plane.Frontend with { Log = false });
         var client = plane.Connect();
 
@@ -177,13 +178,13 @@ public sealed class UriMatchingTests : IDisposable
     private HttpSettings WithMap(HttpAction action, HttpCondition? when = null)
     {
         File.WriteAllText(_map, "/ open\n/admin guarded\na.example name\na.example:8080 port\nb.example/admin both\n");
-        var setBase = new HttpAction.SetVariable("base", "%[host]%[path]");
+        var setBase = new SetVariableAction("base", "%[host]%[path]");
         return new() { RulesSeeChanges = true, Rules = [new(null, setBase), new(when, action)] };
     }
 
     private static bool IsDenied(HttpSettings settings, string target, string host = "a")
     {
-        using var plane = new HttpProxyFixture(settings with { Rules = settings.Rules.Add(new(null, new HttpAction.Return(200, "", ""))) });
+        using var plane = new HttpProxyFixture(settings with { Rules = settings.Rules.Add(new(null, new ReturnAction(200, "", ""))) });
         var client = plane.Connect();
         client.SendText(Request(target, host));
         var status = System.Text.Encoding.ASCII.GetString(client.ReceiveExactly(Forbidden.Length));
@@ -200,7 +201,7 @@ public sealed class UriMatchingTests : IDisposable
 
     private static string Request(string target, string host = "a") => $"GET {target} HTTP/1.1\r\nHost: {host}\r\n\r\n";
 
-    private static HttpSettings Deny(HttpCondition when) => new() { Rules = [new(when, new HttpAction.Deny(403))] };
+    private static HttpSettings Deny(HttpCondition when) => new() { Rules = [new(when, new DenyAction(403))] };
 
     private static HttpCondition.Text Path(HttpMatch match, string value) => new(HttpSubject.Path, "", match, [value], false);
 }

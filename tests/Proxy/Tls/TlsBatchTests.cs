@@ -9,6 +9,7 @@ using HaActors.Net.Model.Tls;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Tls;
 using HaActors.Net.Traffic;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Tls;
 using HaActors.Tests.Shared;
@@ -112,7 +113,7 @@ public sealed class TlsBatchTests : IDisposable
     [Fact]
     public void Response_from_memory_arrives_intact()
     {
-        var page = new HttpAction.ReturnFile(new HttpAction.Return(200, "", ""), [.. Body]);
+        var page = new ReturnAction(200, "", "") { Content = [.. Body] };
         using var plane = new ProxyFixture(loops: 1, http: new HttpSettings { Rules = [new(null, page)] }, tls: BindSettings());
         using var client = plane.ConnectTls(_authority);
 

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
+using HaActors.Proxy.Actions;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.ProxyFixture;
 
@@ -19,7 +20,7 @@ public sealed class TlsRecordTests : IDisposable
     [Fact]
     public void Consecutive_large_responses_with_an_added_header_arrive_intact()
     {
-        var rule = new HttpRule(null, new HttpAction.SetHeader("Strict-Transport-Security", "max-age=31536000"));
+        var rule = new HttpRule(null, new SetHeaderAction("Strict-Transport-Security", "max-age=31536000"));
         using var plane = new ProxyFixture(loops: 1, http: new HttpSettings { ResponseRules = [rule] }, tls: BindSettings());
         var listener = plane.Listen();
         plane.UseServers(listener);

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
+using HaActors.Proxy.Actions;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Proxy.Tests.Tls;
@@ -13,7 +14,7 @@ internal sealed class TlsTestSite : IDisposable
 
     public TlsTestSite(TlsBindSettings tls)
     {
-        Plane = new ProxyFixture(loops: 1, http: new HttpSettings { Rules = [new(null, new HttpAction.Return(200, "", ""))] }, tls: tls);
+        Plane = new ProxyFixture(loops: 1, http: new HttpSettings { Rules = [new(null, new ReturnAction(200, "", ""))] }, tls: tls);
     }
 
     public ProxyFixture Plane { get; }

@@ -21,39 +21,29 @@ internal sealed record RateColumn(string Table, string Type, CounterSource Sourc
     /// <summary>Lists the rates that rules track and that limits count.</summary>
     public static List<RateColumn> ListAll(NodeConfiguration settings)
     {
-        var onConnections = settings.Frontends.SelectMany(frontend => frontend.ConnectionRules).Select(rule => rule.Action);
+        var onConnections = settings.Frontends.SelectMany(frontend => frontend.ConnectionRules).Select(rule => rule.Action.Counter);
         var onRequests = settings.Frontends.SelectMany(frontend => frontend.Http?.Rules ?? [])
             .Concat(settings.Backends.SelectMany(backend => backend.Http.Rules))
-            .Select(rule => rule.Action);
+            .Select(rule => rule.Action.Counter);
         RateColumn[] all =
         [
-            .. onConnections.OfType<HttpAction.Track>().Select(OfConnectionRule),
-            .. onRequests.OfType<HttpAction.Track>().Select(OfRequestRule),
-            .. onRequests.OfType<HttpAction.TrackKey>().Select(OfKeyRule),
+            .. onConnections.OfType<RuleCounter>().Select(OfConnectionRule),
+            .. onRequests.OfType<RuleCounter>().OrderBy(counter => counter.HasHashes).Select(OfRequestRule),
             .. settings.Frontends.SelectMany(frontend => frontend.Limits.Where(HasRate), OfLimit),
         ];
         return [.. all.Distinct()];
     }
 
-    private static RateColumn OfConnectionRule(HttpAction.Track track) =>
+    private static RateColumn OfConnectionRule(RuleCounter track) =>
         OfRequestRule(track) with { Type = TypeOf(LimitCount.Connections), CountsOpen = true };
 
-    private static RateColumn OfRequestRule(HttpAction.Track track)
+    private static RateColumn OfRequestRule(RuleCounter track)
     {
         var type = TypeOf(track.IsConnectionRate ? LimitCount.Connections : LimitCount.Requests);
-        var source = new CounterSource(track.Table, track.Period, Frontend: null);
-        return new RateColumn(track.StickTable ?? track.Table, type, source)
+        var source = new CounterSource(track.Table, track.Period, Frontend: null, track.HasHashes);
+        return new RateColumn(track.StickTable, type, source)
         {
-            CountsOpen = track.CountsAsConnection,
-            Size = track.Size ?? LimitSettings.DefaultSize,
-        };
-    }
-
-    private static RateColumn OfKeyRule(HttpAction.TrackKey track)
-    {
-        var source = new CounterSource(track.Table, track.Period, Frontend: null, HasHashes: true);
-        return new RateColumn(track.StickTable ?? track.Table, TypeOf(LimitCount.Requests), source)
-        {
+            CountsOpen = track.CountsOpen,
             Size = track.Size ?? LimitSettings.DefaultSize,
         };
     }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using HaActors.Config.Routing;
 using HaActors.Import.Haproxy.Syntax;
 using HaActors.Net.Model;
 
@@ -186,11 +185,11 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
 
     // Returns the name of the table for connection counters. HaActors needs separate tables for the request and connection counters that
     // HAProxy keeps in one stick table.
-    private static string ConnectionTableName(string table) => CounterTables.ForConnections(ImportNames.Sanitize(table));
+    private static string ConnectionTableName(string table) => ImportNames.Sanitize(table) + RuleCounter.ConnectionSuffix;
 
     // tracked-rate reads all keys of a request in a table, whereas a sample reads only that of its counter.
     private string KeyTableName(string table, string counter) => _tracks.Any(track => track.Table == table && track.Counter != counter)
-        ? CounterTables.ForCounter(ImportNames.Sanitize(table), counter)
+        ? ImportNames.Sanitize(table) + RuleCounter.KeySuffix + counter
         : ImportNames.Sanitize(table);
 
     private IEnumerable<string> StoredCounters(string table)

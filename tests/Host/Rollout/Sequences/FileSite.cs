@@ -5,6 +5,7 @@ using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
 using HaActors.Host.Rollout;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Tests.Shared;
 using static HaActors.Host.Tests.Rollout.RolloutCluster;
 
@@ -160,7 +161,7 @@ internal sealed class FileSite : IDisposable
 
     private static IEnumerable<string> ListAdmitted(NodeConfiguration services) => services.Frontends[0].Http!.Rules switch
     {
-        [{ Action: HttpAction.BasicAuth auth }] => auth.Users.Hashes.Select(user => $"{user.Key}:{user.Value}"),
+        [{ Action: BasicAuthAction auth }] => auth.Users.Hashes.Select(user => $"{user.Key}:{user.Value}"),
         [{ When: HttpCondition.Not { Part: HttpCondition.Source source } }] => source.Networks.Select(network => $"{network}"),
         [{ When: HttpCondition.Source source }] => source.Networks.Select(network => $"{network}"),
         [{ When: HttpCondition.Not { Part: HttpCondition.Text header } }] => header.Values,

@@ -8,6 +8,7 @@ using HaActors.Lab.Tests.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Proxy;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Log;
 using HaActors.Tests.Shared;
 
@@ -149,8 +150,8 @@ public sealed class HaproxyComparisonFixture : IDisposable
             ResponseCaptures = [new HeaderCapture("Server", 32)],
             Rules =
             [
-                new HttpRule(PathIs("/denied"), new HttpAction.Deny(403)),
-                new HttpRule(PathIs("/returned"), new HttpAction.Return(200, "text/plain", "hi")),
+                new HttpRule(PathIs("/denied"), new DenyAction(403)),
+                new HttpRule(PathIs("/returned"), new ReturnAction(200, "text/plain", "hi")),
             ],
         },
     };

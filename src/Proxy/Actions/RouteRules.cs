@@ -1,48 +1,18 @@
-using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using HaActors.Net.Model;
 using HaActors.Proxy.Matching;
+using HaActors.Proxy.Rules;
 
-namespace HaActors.Proxy.Rules;
-
-/// <summary>The parts of a route's request rules, in their order.</summary>
-internal enum RoutePhase
-{
-    InheritedDeny,
-    Deny,
-    Allow,
-    Password,
-    Login,
-    Forwarding,
-    RequestHeaders,
-    InheritedRules,
-    OwnRules,
-
-    /// <summary><c>strip-prefix</c>, and a target that responds by itself.</summary>
-    Target,
-    BackendRules,
-}
+namespace HaActors.Proxy.Actions;
 
 /// <summary>Puts the phases of a <see cref="RouteSettings"/> and the rules of its backend into the order in which they run.</summary>
 internal static partial class RouteRules
 {
-    public const string PrefixHeader = "X-Forwarded-Prefix";
-
-    /// <summary>
-    /// The headers from which servers learn the client's address, scheme, host or port. gunicorn and Rack also read the last three.
-    /// X-Forwarded-Proto is missing because it has its own setting, and <see cref="PrefixHeader"/> because a trusted proxy may send it.
-    /// </summary>
-    public static readonly string[] ClientHeaders =
-    [
-        "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Port", "X-Real-IP", "Forwarded",
-        "X-Forwarded-Protocol", "X-Forwarded-Scheme", "X-Forwarded-Ssl",
-    ];
-
     /// <summary>The rules that every route to servers has.</summary>
     public static readonly HttpRule[] Forwarding =
     [
-        Phase("set-header X-Forwarded-Host %[host]", new HttpAction.SetHeader("X-Forwarded-Host", "%[host]")),
-        Phase("set-header X-Real-IP %[src]", new HttpAction.SetHeader("X-Real-IP", "%[src]")),
+        Phase("set-header X-Forwarded-Host %[host]", new SetHeaderAction("X-Forwarded-Host", "%[host]")),
+        Phase("set-header X-Real-IP %[src]", new SetHeaderAction("X-Real-IP", "%[src]")),
     ];
 
     private static readonly HttpCondition IsBrowsing = new HttpCondition.All(
@@ -51,10 +21,9 @@ internal static partial class RouteRules
         new HttpCondition.Text(HttpSubject.FullHeader, "accept", HttpMatch.Contains, ["text/html"], IgnoreCase: true),
     ]);
 
-    public static ImmutableArray<HttpRule> ForRequests(HttpRuleSettings settings) =>
-        settings is HttpPoolSettings { Route: not null } pool ? [.. List(pool).Select(each => each.Rule)] : settings.Rules;
+    public static RouteRuleSource Source { get; } = new(List, ToRule, Forwarding);
 
-    /// <summary>Returns the rules of <see cref="ForRequests"/>, each with its phase.</summary>
+    /// <summary>Returns the request rules, each with its phase.</summary>
     /// <param name="settings">Must have a route.</param>
     public static List<(RoutePhase Phase, HttpRule Rule)> List(HttpPoolSettings settings)
     {
@@ -77,17 +46,6 @@ internal static partial class RouteRules
             part.Select(rule => (phase, WithSinglePrefix(rule)));
     }
 
-    /// <summary>True for a rule that takes part in the decision about access.</summary>
-    public static bool IsGuard(HttpRule rule) => rule.Action switch
-    {
-        HttpAction.BasicAuth or HttpAction.ForwardAuth or HttpAction.Allow or HttpAction.SetVariable => true,
-        // A later guard may test the rate. A request is counted once, however often the rule runs.
-        HttpAction.TrackKey => true,
-        HttpAction.Deny { Status: 403 or 404 } or HttpAction.Return { Status: >= 400 } => true,
-        HttpAction.Deny or HttpAction.Return or HttpAction.ReturnFile or HttpAction.Redirect => !rule.IsMandatory,
-        _ => false,
-    };
-
     /// <summary>True for a path such as /app/view.cgi, whose relative links are meant for the folder around it.</summary>
     public static bool NamesProgram(HttpPoolSettings settings) =>
         settings is { Php: not null, Folder: null, Route: { } route } && FileExtension().IsMatch(route.StrippedPrefix);
@@ -101,36 +59,37 @@ internal static partial class RouteRules
 
     // A server would join two headers into one wrong prefix.
     private static HttpRule WithSinglePrefix(HttpRule rule) =>
-        rule.Action is HttpAction.AddHeader(var name, var value) && name.Equals(PrefixHeader, StringComparison.OrdinalIgnoreCase)
-            ? rule with { Action = new HttpAction.SetHeader(name, value) }
+        rule.Action is AddHeaderAction(var name, var value)
+        && name.Equals(ReservedHeaders.PrefixHeader, StringComparison.OrdinalIgnoreCase)
+            ? rule with { Action = new SetHeaderAction(name, value) }
             : rule;
 
     private static string Literal(string text) => text.Replace("%", "%%");
 
     public static HttpRule ToRule(RouteHeader header) => header.Value.Length == 0
-        ? Phase($"del-header {header.Name}", new HttpAction.DeleteHeader(header.Name))
-        : Phase($"set-header {header.Name}", new HttpAction.SetHeader(header.Name, Literal(header.Value)));
+        ? Phase($"del-header {header.Name}", new DeleteHeaderAction(header.Name))
+        : Phase($"set-header {header.Name}", new SetHeaderAction(header.Name, Literal(header.Value)));
 
     private static IEnumerable<HttpRule> Forward(RouteSettings route) => route.StrippedPrefix.Length == 0
         ? Forwarding
-        : Forwarding.Append(ToRule(new RouteHeader(PrefixHeader, Patterns.PercentEncode(route.StrippedPrefix))));
+        : Forwarding.Append(ToRule(new RouteHeader(ReservedHeaders.PrefixHeader, Patterns.PercentEncode(route.StrippedPrefix))));
 
     private static IEnumerable<(RoutePhase, HttpRule)> Access(RouteSettings route)
     {
         foreach (var (i, denied) in route.Denied.Index().Where(list => !list.Item.IsEmpty))
         {
-            var rule = Phase("deny: the client is listed", new HttpAction.Deny(403), denied.ToCondition());
+            var rule = Phase("deny: the client is listed", new DenyAction(403), denied.ToCondition());
             yield return (i == route.Denied.Length - 1 ? RoutePhase.Deny : RoutePhase.InheritedDeny, rule);
         }
 
         if (route.Allowed is { } networks)
         {
             var isUnlisted = new HttpCondition.Not(networks.ToCondition());
-            yield return (RoutePhase.Allow, Phase("allow: the client is not listed", new HttpAction.Deny(403), isUnlisted));
+            yield return (RoutePhase.Allow, Phase("allow: the client is not listed", new DenyAction(403), isUnlisted));
         }
 
         if (route.Users is { } users)
-            yield return (RoutePhase.Password, Phase("password-file", new HttpAction.BasicAuth(users, "Restricted")));
+            yield return (RoutePhase.Password, Phase("password-file", new BasicAuthAction(users, "Restricted")));
         if (route.Login is { } login)
             yield return (RoutePhase.Login, Phase("forward-auth", login));
     }
@@ -143,28 +102,28 @@ internal static partial class RouteRules
         var isBare = new HttpCondition.Text(HttpSubject.Path, "", HttpMatch.Exact, [prefix], IgnoreCase: false);
         if (route.Target == RouteTarget.Redirect)
         {
-            yield return Phase($"redirect {route.Location}", new HttpAction.Redirect(308, $"{Literal(route.Location)}%[query]"), isBare);
+            yield return Phase($"redirect {route.Location}", new RedirectAction(308, $"{Literal(route.Location)}%[query]"), isBare);
         }
         else if (!namesProgram)
         {
             // Without the slash, a browser resolves the relative links of the page outside the path. Other clients may not follow.
-            var addSlash = new HttpAction.Redirect(307, $"{Literal(prefix)}/%[query]");
+            var addSlash = new RedirectAction(307, $"{Literal(prefix)}/%[query]");
             yield return Phase($"strip-prefix: redirect to {prefix}/", addSlash, new HttpCondition.All([isBare, IsBrowsing]));
         }
 
         // In a relative redirect, a second slash would turn the next segment into a host name.
-        var strip = new HttpAction.ReplacePath($"^{Regex.Escape(prefix)}{(route.Location is ['/', ..] ? @"[/\\]*" : "/?")}(.*)", "/\\1");
+        var strip = new ReplacePathAction($"^{Regex.Escape(prefix)}{(route.Location is ['/', ..] ? @"[/\\]*" : "/?")}(.*)", "/\\1");
         yield return Phase($"strip-prefix {route.StrippedPrefix}", strip);
     }
 
     private static IEnumerable<HttpRule> Target(RouteSettings route) => route.Target switch
     {
-        _ when route.IsInternal => [Phase("deny 404: the path is internal", new HttpAction.Deny(404))],
-        RouteTarget.None => [Phase("deny 404: no site or path has a target for this request", new HttpAction.Deny(404))],
+        _ when route.IsInternal => [Phase("deny 404: the path is internal", new DenyAction(404))],
+        RouteTarget.None => [Phase("deny 404: no site or path has a target for this request", new DenyAction(404))],
         RouteTarget.Response => [Phase("respond", route.Response!)],
-        RouteTarget.Https => [Phase("redirect to HTTPS", new HttpAction.RedirectToHttps(route.HttpsPort))],
+        RouteTarget.Https => [Phase("redirect to HTTPS", new RedirectToHttpsAction(route.HttpsPort))],
         RouteTarget.Redirect =>
-            [Phase($"redirect {route.Location}", new HttpAction.Redirect(308, $"{Literal(route.Location.TrimEnd('/'))}%[uri]"))],
+            [Phase($"redirect {route.Location}", new RedirectAction(308, $"{Literal(route.Location.TrimEnd('/'))}%[uri]"))],
         _ => [],
     };
 }

@@ -2,7 +2,7 @@ using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Rules;
 
-namespace HaActors.Proxy.Guards;
+namespace HaActors.Proxy.Actions;
 
 /// <summary>The 401 of basic authentication. A visitor who cancels the prompt sees its body. Allocates nothing.</summary>
 internal static class PasswordPrompt

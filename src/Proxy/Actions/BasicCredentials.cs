@@ -3,7 +3,7 @@ using System.Buffers.Text;
 using System.Text;
 using HaActors.Proxy.Rules;
 
-namespace HaActors.Proxy.Guards;
+namespace HaActors.Proxy.Actions;
 
 /// <summary>Reads the credentials of basic authentication (RFC 7617 section 2).</summary>
 internal static class BasicCredentials

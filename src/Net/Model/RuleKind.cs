@@ -1,7 +1,7 @@
-namespace HaActors.Config.Routing;
+namespace HaActors.Net.Model;
 
 /// <summary>The stage at which a rule runs, which determines its allowed actions and conditions.</summary>
-internal enum RuleKind
+public enum RuleKind
 {
     /// <summary>Requests at a frontend.</summary>
     Request,

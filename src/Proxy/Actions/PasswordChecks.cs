@@ -6,7 +6,7 @@ using HaActors.Proxy.Core;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Rules;
 
-namespace HaActors.Proxy.Guards;
+namespace HaActors.Proxy.Actions;
 
 /// <summary>
 /// Basic authentication on one loop. Credentials that are not known yet are verified on another thread, and simultaneous requests with the

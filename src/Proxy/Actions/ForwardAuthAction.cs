@@ -1,18 +1,22 @@
+using System.Collections.Immutable;
 using System.Text;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
+using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Rules;
 
-namespace HaActors.Proxy.Guards;
+namespace HaActors.Proxy.Actions;
 
 /// <summary>
-/// The exchange with the service of a forward-auth rule. The service receives the client's headers without a body, and X-Forwarded headers
-/// that describe the request, as Authelia, Authentik and oauth2-proxy expect.
+/// Asks a login service. It receives the client's headers without a body, and X-Forwarded headers that describe the request, as Authelia,
+/// Authentik and oauth2-proxy expect. A response other than 2xx goes to the client.
 /// </summary>
-internal static class ForwardAuth
+/// <param name="Target">The path and query of the service.</param>
+/// <param name="Headers">The headers to copy from a 2xx response to the request.</param>
+public sealed record ForwardAuthAction(string Backend, RequestUrl Target, ImmutableArray<string> Headers) : LoginAction
 {
     // Client headers that are not sent to the service: those that announce a body, and those from which it would learn the URL or the
     // client's address.
@@ -23,18 +27,45 @@ internal static class ForwardAuth
         "X-Original-Method", "X-Original-Uri", "X-Original-Url",
     ]);
 
-    public static bool HasPassed(RequestContext request, HttpAction.ForwardAuth login) =>
-        request.PassedLogin is { } passed && IsSame(passed, login);
+    public static ActionKeyword Keyword { get; } = new(
+        "forward-auth BACKEND PATH [copy HEADER...]",
+        "Asks a login service, and sends the service's response to the client unless it is 2xx.",
+        "forward-auth login /api/authz/forward-auth copy Remote-User Remote-Groups",
+        Requests,
+        call => call.Arguments switch
+        {
+            [var backend, var target] => new ForwardAuthAction(backend, ValidateTarget(target), []),
+            [var backend, var target, "copy", .. { Length: > 0 } headers] => new ForwardAuthAction(
+                backend,
+                ValidateTarget(target),
+                [.. headers.Select(name => call.ValidateHeader(name, allowsHost: false)).Distinct(StringComparer.OrdinalIgnoreCase)]),
+            [_, _, var word and not "copy", ..] => throw call.UnexpectedWord(word, "copy", "if", "unless"),
+            _ => null,
+        });
 
-    public static bool IsSame(HttpAction.ForwardAuth one, HttpAction.ForwardAuth other) =>
-        (one.Backend, one.Target, one.Host) == (other.Backend, other.Target, other.Host)
-        && one.Headers.AsSpan().SequenceEqual(other.Headers.AsSpan());
+    /// <summary>The Host header for the service; null for that of the client.</summary>
+    public string? Host { get; init; }
+
+    public override IEnumerable<string> ListBackends() => [Backend];
+
+    public override IEnumerable<string> ListIdentityHeaders() => Headers;
+
+    public bool Equals(ForwardAuthAction? other) => other is not null
+        && (Backend, Target, Host) == (other.Backend, other.Target, other.Host) && Headers.AsSpan().SequenceEqual(other.Headers.AsSpan());
+
+    public override int GetHashCode() => HashCode.Combine(Backend, Target, Host);
+
+    private protected override CompiledAction Compile(HttpRule rule, RuleEnvironment environment) =>
+        new Compiled(this, environment.GetBackend(Backend), rule.IsMandatory);
+
+    private static string ValidateTarget(string text) =>
+        text.StartsWith('/') && !text.Any(c => c is <= ' ' or > '~' or '#') && !text.Contains("%[")
+            ? text
+            : throw new FormatException($"{text}: must be a path that starts with a slash, without spaces or variables");
 
     /// <summary>Suspends the request and queries the service.</summary>
-    /// <param name="input">Supplies the headers: the request itself, or a replay of it.</param>
-    public static StageResult Send(RequestContext request, CompiledRule rule, RequestContext input)
+    private static StageResult Send(RequestContext request, ForwardAuthAction login, LoopBackend service, RequestContext input)
     {
-        var login = (HttpAction.ForwardAuth)rule.Action;
         if (IsRequestFor(login, request))
             return request.Fail(500, "forward-auth loops: the request to the login service needs that same login");
         var writer = new HeadWriter(request.Memory.HeadBuffer);
@@ -54,7 +85,6 @@ internal static class ForwardAuth
 
         AddChanges(ref writer, input.Changes.Headers.All, keepsHost: login.Host is null);
         writer.Add("\r\n"u8);
-        var service = (LoopBackend)rule.LoginBackend!;
         service.Cookie?.RemovePrefixes(ref writer, service);
         return writer.Overflowed
             ? request.Fail(431, "the head for the login service is too large")
@@ -63,7 +93,7 @@ internal static class ForwardAuth
 
     /// <summary>Copies the user's identity from the service's 2xx response to the request, and its cookies to the final response.</summary>
     /// <returns>False if they do not fit.</returns>
-    public static bool TryCopyHeaders(RequestContext request, HttpAction.ForwardAuth settings, ResponseHead head, ReadOnlySpan<byte> bytes)
+    private static bool TryCopyHeaders(RequestContext request, ForwardAuthAction settings, ResponseHead head, ReadOnlySpan<byte> bytes)
     {
         var writer = new HeadWriter(request.Memory.HeadBuffer);
         foreach (var name in settings.Headers)
@@ -77,7 +107,7 @@ internal static class ForwardAuth
     }
 
     /// <summary>Each request to a service names it in a header. A client that sends this header only fails its own request.</summary>
-    private static bool IsRequestFor(HttpAction.ForwardAuth login, RequestContext request)
+    private static bool IsRequestFor(ForwardAuthAction login, RequestContext request)
     {
         var view = request.View();
         for (var at = 0; view.TryGetNextHeader("x-login-service"u8, ref at, out var list);)
@@ -153,5 +183,28 @@ internal static class ForwardAuth
             writer.Add(head.GetValue(bytes, field));
             writer.Add("\r\n"u8);
         }
+    }
+
+    /// <param name="isKey">True if the login comes from a site's key.</param>
+    private sealed class Compiled(ForwardAuthAction login, IRuleBackend service, bool isKey) : CompiledLogin
+    {
+        // Overlapping paths inherit the same login. A written rule always runs, because earlier rules may have changed its query.
+        public override StageResult LogIn(RequestContext request, RequestContext input, scoped in MessageView view) =>
+            isKey && login == request.PassedLogin ? StageResult.Continue : Send(request, login, (LoopBackend)service, input);
+
+        public override StageResult Reject(RequestContext request) =>
+            request.Fail(502, "the headers of the login service are too large", SessionOutcome.HeadersTooLarge);
+
+        public override bool OnSubresponse(RequestContext request, ResponseHead head, ReadOnlySpan<byte> bytes)
+        {
+            var admits = head.Status is >= 200 and < 300;
+            if (admits && TryCopyHeaders(request, login, head, bytes))
+                (request.PendingLogin, request.PassedLogin) = (null, isKey ? login : null);
+            return admits;
+        }
+
+        public override StageResult Trace(RequestContext request) => service.ServerCount == 0
+            ? request.Fail(503, "the login service has no usable server", SessionOutcome.NoServer)
+            : StageResult.Continue;
     }
 }

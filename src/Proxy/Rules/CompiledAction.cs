@@ -1,0 +1,44 @@
+using HaActors.Net.Model;
+
+namespace HaActors.Proxy.Rules;
+
+/// <summary>What the rules need of each <see cref="HttpAction"/>.</summary>
+internal interface IRuleAction
+{
+    /// <summary>Parses the action's text with variables, which names its maps. Empty if it has none.</summary>
+    TextFormat ParseText();
+
+    /// <summary>Prepares the action for one loop. May be called on any thread.</summary>
+    CompiledAction Compile(HttpRule rule, RuleEnvironment environment);
+}
+
+/// <param name="state">What the action has prepared.</param>
+internal delegate void MessageEdit<in T>(T state, MessageChanges changes, scoped in MessageView message);
+
+/// <summary>The behavior of an action on one loop. It must not allocate.</summary>
+internal abstract class CompiledAction
+{
+    /// <summary>Returns an action that only changes a message.</summary>
+    public static CompiledAction Edit<T>(T state, MessageEdit<T> edit) => new Editor<T>(state, edit);
+
+    /// <summary>Returns false if the stage must perform the action, because it responds or logs in.</summary>
+    public virtual bool TryApply(MessageChanges changes, scoped in MessageView message, ref RuleCursor cursor) => false;
+
+    /// <summary>Records what it would do for another reading of the path, before it is applied. See <see cref="IndirectGuard"/>.</summary>
+    /// <param name="hasBackend">True if an earlier rule has selected a backend.</param>
+    public virtual void Dispute(MessageChanges changes, scoped in MessageView message, bool matches, bool hasBackend)
+    {
+    }
+
+    /// <summary>Applies a connection rule. Returns false to reset the connection.</summary>
+    public virtual bool Admits(scoped in MessageView connection, ref IRuleBackend? backend) => false;
+
+    private sealed class Editor<T>(T state, MessageEdit<T> edit) : CompiledAction
+    {
+        public override bool TryApply(MessageChanges changes, scoped in MessageView message, ref RuleCursor cursor)
+        {
+            edit(state, changes, message);
+            return true;
+        }
+    }
+}

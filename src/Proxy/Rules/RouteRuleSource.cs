@@ -1,0 +1,27 @@
+using HaActors.Net.Model;
+
+namespace HaActors.Proxy.Rules;
+
+/// <summary>The parts of a route's request rules, in their order.</summary>
+internal enum RoutePhase
+{
+    InheritedDeny,
+    Deny,
+    Allow,
+    Password,
+    Login,
+    Forwarding,
+    RequestHeaders,
+    InheritedRules,
+    OwnRules,
+
+    /// <summary><c>strip-prefix</c>, and a target that responds by itself.</summary>
+    Target,
+    BackendRules,
+}
+
+/// <summary>Turns the keys of a route into rules. The actions that they need are in a higher layer.</summary>
+/// <param name="List">Returns the request rules of a backend that has a route, in their order.</param>
+/// <param name="Shared">The rules that many routes have.</param>
+internal sealed record RouteRuleSource(
+    Func<HttpPoolSettings, List<(RoutePhase Phase, HttpRule Rule)>> List, Func<RouteHeader, HttpRule> ToRule, HttpRule[] Shared);
