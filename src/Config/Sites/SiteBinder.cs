@@ -14,8 +14,6 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
     private readonly OrderedDictionary<string, BackendSettings> _backends =
         new(services.Backends.Select(backend => KeyValuePair.Create(backend.Name, backend)));
 
-    private readonly ApplicationFolders _folders = new(services.Backends, reading);
-
     public NodeConfiguration Bind(List<Site> sites)
     {
         if (sites.Count == 0 || !sites.SelectMany(site => site.Routes).All(route => _backends.ContainsKey(route.Path.Backend)))
@@ -54,8 +52,7 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
         {
             var named = _backends[route.Path.Backend] with { Site = site.Settings.Name, Title = site.Settings.Name + route.Path.Prefix };
             named = InternalPaths.Exclude(named, internalRoots);
-            if (_folders.FindPrivateFiles(named, folders) is { } privateFiles)
-                named = named with { Http = named.Http with { PrivateFiles = privateFiles } };
+            named = ApplicationFolders.Bind(named, folders);
             if (route.HasDefaultCodings && !IsWritten(route, "compression", "algo"))
                 named = WebDefaults.PreferBrotliCopies(named);
             _backends[route.Path.Backend] = WebDefaults.Apply(named, frontend, hasServerTimeout, HasBalance(route));
@@ -83,7 +80,7 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
                         Pool = backend.SharesServersOf ?? backend.Name,
                         Folder = backend.Http.Folder?.Root,
                         ClosesFolder = route.Settings.Response is not null && FindFolderAround(route.Path) is { } around
-                            && _folders.ClosesFolder(route.Path, around),
+                            && ApplicationFolders.ClosesFolder(route.Path, around, reading),
                         ServerGroup = groups.GetValueOrDefault(backend.Name),
                         Guards = route.Path.Guards | (hasNamedRules ? GuardKinds.NamedRules : GuardKinds.None),
                     };

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using HaActors.Config.Routing;
 using HaActors.Config.Syntax;
+using HaActors.Net.Folders;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Proxy.Rules;
@@ -41,7 +42,9 @@ internal static partial class PhpReader
             backend.Reading.Fail(misplaced, "cannot be combined with root; for the scripts of a folder, write php-env");
         return new PhpSettings(root, [.. variables], bufferSize)
         {
-            Scripts = scripts,
+            Scripts = ToPattern(scripts),
+            UploadScripts = ToPattern(scripts.Where(entry => UploadFolders.AreNamedIn(entry.Text) || NamesOneScript(entry.Text))),
+            ScriptEntries = string.Join('\n', scripts.Select(entry => entry.Text)),
             FallbackQuery = ReadFallbackQuery(backend),
         };
     }
@@ -113,7 +116,7 @@ internal static partial class PhpReader
             : query;
     }
 
-    private static string ReadScripts(Section backend)
+    private static List<ConfigScalar> ReadScripts(Section backend)
     {
         var entries = backend.GetList("php-scripts");
         foreach (var invalid in entries.Where(entry => !ScriptPattern().IsMatch(entry.Text)))
@@ -121,12 +124,14 @@ internal static partial class PhpReader
         var fallback = backend.GetText("fallback");
         if (!Permits(entries, fallback))
             backend.Reading.Fail(backend.Find("php-scripts")!, $"must include the fallback {PathOf(fallback)}; or write fallback = \"\"");
-        return ToPattern(entries);
+        return [.. entries];
     }
 
     private static string PathOf(string fallback) => $"/{fallback.Split('?')[0].TrimStart('/')}";
 
     private static bool IsScript(string path) => path.EndsWith(".php", StringComparison.Ordinal);
+
+    private static bool NamesOneScript(string entry) => IsScript(entry) && !entry.Contains('*');
 
     private static string ToPattern(IEnumerable<ConfigScalar> scripts) => string.Join('|', scripts.Select(script => script.Text.Trim('/'))
         .Select(path => $"^/{string.Join("[^/]*", path.Split('*').Select(Regex.Escape))}{(IsScript(path) ? @"\z" : "/")}"));

@@ -1,13 +1,23 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
-using HaActors.Config.Sites;
 using HaActors.Net.Common;
 using HaActors.Net.Folders;
 using HaActors.Net.Model;
 
 namespace HaActors.Host.Preflight;
 
-/// <summary>Finds the links that a folder does not follow, and the refusals of .htaccess files that do not apply.</summary>
+/// <summary>A folder that <c>check</c> searches.</summary>
+/// <param name="IsOpen">True for a path below the root that has no guard of its own.</param>
+/// <param name="Site">Null outside the sites, like the entry.</param>
+internal sealed record CheckedFolder(
+    string Subject, HttpPoolSettings Backend, Func<string, bool> IsOpen, SiteSettings? Site = null, SitePath? Entry = null)
+{
+    public StaticFolder Settings => Backend.Folder!;
+
+    public string Prefix => Backend.Route?.StrippedPrefix ?? "";
+}
+
+/// <summary>Finds the links that a folder does not follow, refusals of .htaccess files that do not apply, and uploaded scripts.</summary>
 internal sealed class FolderCheck(NodeConfiguration services)
 {
     private const int MaxNames = 10;
@@ -18,50 +28,35 @@ internal sealed class FolderCheck(NodeConfiguration services)
 
     public IEnumerable<string> FindWarnings()
     {
-        var start = Stopwatch.GetTimestamp();
-        foreach (var (subject, backend, search, isOpen) in ListSearches().TakeWhile(_ => Stopwatch.GetElapsedTime(start) < TotalTime))
+        foreach (var (folder, found) in Search())
         {
-            if (search.Run(TimePerFolder) is not { } found)
-                continue;
+            var subject = folder.Subject;
             if (found.Links.Count > 0)
             {
                 yield return $"{subject}: links that lead out of the root get 403: {Join(found.Links)}. "
                     + $"To follow them, write {found.LinkSetting}";
             }
 
-            var files = found.AccessFiles.Where(file => isOpen($"{file.Folder}/"))
-                .Select(file => (file.Folder, Content: new Htaccess(file.Folder, file.Text))).ToList();
-            if ((backend.PrivateFiles is null ? DescribeUnread(backend, files) : DescribeUnfollowed(backend, files)) is { } text)
+            foreach (var text in new HtaccessNotes(folder, found).List().Concat(UploadNotes.List(folder, found)))
                 yield return $"{subject}: {PrintableText.From(text)}";
         }
     }
 
-    private static string? DescribeUnread(HttpPoolSettings backend, List<(string Folder, Htaccess Content)> files)
+    /// <summary>Searches the folders for as long as the time allows.</summary>
+    public IEnumerable<(CheckedFolder Folder, FolderFindings Found)> Search()
     {
-        var urls = files.Where(file => file.Content.Rules.Exists(rule => rule is { IsClosed: true, Names: null or "^.*$" or ".*" }))
-            .Select(file => backend.Route?.StrippedPrefix + file.Folder).Order(StringComparer.Ordinal).ToList();
-        if (urls is not [var first, ..])
-            return null;
-        var remedy = first.Length == 0 ? "Choose the public folder as root" : $"Close each, as in paths.\"{first}\".respond = 404";
-        return $".htaccess is not read, so folders that it closes are open: {Join([.. urls.Select(url => $"{url}/")])}. {remedy}";
+        var start = Stopwatch.GetTimestamp();
+        foreach (var (folder, search) in ListSearches().TakeWhile(_ => Stopwatch.GetElapsedTime(start) < TotalTime))
+        {
+            if (search.Run(TimePerFolder) is { } found)
+                yield return (folder, found);
+        }
     }
 
-    private static string? DescribeUnfollowed(HttpPoolSettings backend, List<(string Folder, Htaccess Content)> files)
-    {
-        var root = backend.Folder!.Root.TrimEnd('/');
-        if (backend.Folder.Unhidden.Length == 0 && files is [("", var own), ..] && own.Rules is [{ IsClosed: true, Names: null }])
-            return $"{root}/.htaccess closes the whole folder. Choose the public folder as root, or give the site a login or allow";
-        var lines = files.SelectMany(file => file.Content.UnfollowedLines.Take(3), (file, line) => $"{root}{file.Folder}/.htaccess:{line}");
-        return lines.ToList() is [_, ..] all
-            ? $"refusals that depend on the client or the URL, or cannot be read, do not apply: {Join(all)}. "
-                + "Write each as an entry of paths, with allow or respond = 404"
-            : null;
-    }
+    public static string Join(IReadOnlyList<string> names, int max = MaxNames) =>
+        string.Join(", ", names.Take(max)) + (names.Count > max ? $" and {names.Count - max} more" : "");
 
-    private static string Join(IReadOnlyList<string> names) =>
-        string.Join(", ", names.Take(MaxNames)) + (names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "");
-
-    private static bool Matches(SitePath entry, string url) => entry.Pattern is { } pattern
+    public static bool Matches(SitePath entry, string url) => entry.Pattern is { } pattern
         ? Regex.IsMatch(url, pattern, RegexOptions.NonBacktracking)
         : $"{url}/".StartsWith($"{entry.Prefix}/", StringComparison.Ordinal);
 
@@ -69,12 +64,12 @@ internal sealed class FolderCheck(NodeConfiguration services)
         backend.Php is not { Scripts: { Length: > 0 } scripts } || !path.EndsWith(".php", StringComparison.Ordinal)
         || Regex.IsMatch(path, scripts);
 
-    private IEnumerable<(string Subject, HttpPoolSettings Backend, FolderSearch Search, Func<string, bool> IsOpen)> ListSearches()
+    private IEnumerable<(CheckedFolder Folder, FolderSearch Search)> ListSearches()
     {
         foreach (var (name, backend) in _backends.Where(each => each.Value is { Folder: not null, Route: null }))
         {
             var search = new FolderSearch(backend.Folder!, path => MayRun(backend, path));
-            yield return ($"backend {name}", backend, search, _ => backend.Rules.IsEmpty);
+            yield return (new CheckedFolder($"backend {name}", backend, _ => backend.Rules.IsEmpty), search);
         }
 
         foreach (var site in services.Sites)
@@ -85,7 +80,7 @@ internal sealed class FolderCheck(NodeConfiguration services)
                 var backend = _backends[entry.Backend];
                 var prefix = backend.Route!.StrippedPrefix;
                 var search = new FolderSearch(backend.Folder!, path => MayRun(backend, path) && IsServed(site, entry, prefix + path));
-                yield return (site.Name, backend, search, path => IsOpen(site, prefix + path));
+                yield return (new CheckedFolder(site.Name, backend, path => IsOpen(site, prefix + path), site, entry), search);
             }
         }
     }

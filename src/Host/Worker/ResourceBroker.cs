@@ -169,6 +169,9 @@ internal sealed class ResourceBroker : IDisposable
             case BrokerRequest.StaticFile when FileLookup.Parse(argument) is { } file && Grants.Allows(file.Folder):
                 QueueOnDisk(file.Folder.Root, reply, () => OpenFile(file, reply));
                 return true;
+            case BrokerRequest.Verdict when FileLookup.Parse(argument) is { } restricted && Grants.Allows(restricted.Folder):
+                QueueOnDisk(restricted.Folder.Root, reply, () => SendVerdict(restricted, reply));
+                return true;
             case BrokerRequest.Listing when FileLookup.Parse(argument) is { } listed && Grants.Allows(listed.Folder):
                 return _listings.TryRun(listed.Folder.Root, listed.Relative ?? "", () => ListFolder(listed, reply));
             case BrokerRequest.TemporaryFile when Grants.AllowsTemporaryFiles:
@@ -227,7 +230,16 @@ internal sealed class ResourceBroker : IDisposable
     {
         var found = lookup.Open();
         using (found.File)
-            Reply(reply, found.Code, found.File, found.ToText());
+            Reply(reply, found.Code, found.File, found.ToReply());
+        Interlocked.Decrement(ref _openFiles);
+    }
+
+    private void SendVerdict(FileLookup lookup, int reply)
+    {
+        var found = lookup.Open();
+        found.File?.Dispose();
+        using (var file = found.WriteVerdict())
+            Reply(reply, 0, file);
         Interlocked.Decrement(ref _openFiles);
     }
 

@@ -28,6 +28,9 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
     /// <summary>True to get <see cref="FoundFile.MissingDepth"/>. Has no effect in a folder that runs PHP.</summary>
     public bool ReportsMissingFolder { get; init; }
 
+    /// <summary>True for a request of release 0.13, whose worker cannot read a verdict.</summary>
+    public bool IsFromOldWorker { get; init; }
+
     /// <summary>See <see cref="ThreadRights"/>.</summary>
     public bool MaySwitch { get; init; } = true;
 
@@ -41,6 +44,8 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
     /// <summary>The length of the path up to the first name of a script that a slash follows; 0 if there is none.</summary>
     private int ScriptLength =>
         (IsFolder ? $"{Relative}/" : Relative)?.IndexOf(".php/", StringComparison.Ordinal) is >= 0 and var at ? at + ".php".Length : 0;
+
+    private bool IsRestricted => !IsFromOldWorker && (Folder.RunsPhp || Folder.ApplicationRoot.Length > 0);
 
     private bool MayBePage => Folder.PageExtension.Length > 0 && !IsFolder && Relative is [_, ..];
 
@@ -72,10 +77,13 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
             all = [.. all, "", ""];
         if (all.Length == 12)
             all = [.. all, "", "", "", ""];
+        var isOld = all.Length == 16;
+        if (isOld)
+            all = [.. all, "", ""];
         if (all is not
             [
                 var root, var index, var fallback, var relative, var end, var user, var siblings, var coding, var php, var links,
-                var extension, var notFound, var listings, var unhidden, var isInternal, var internalRoots,
+                var extension, var notFound, var listings, var unhidden, var isInternal, var internalRoots, var applicationRoot, var url,
             ])
         {
             return null;
@@ -83,12 +91,13 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
 
         var folder = new StaticFolder(
             root, index, fallback, user, siblings == "on", php == "on", links, extension, notFound, listings == "on", unhidden,
-            isInternal == "on", internalRoots);
+            isInternal == "on", internalRoots, applicationRoot, url);
         if (coding is not [CodingMark, ..] || !byte.TryParse(coding, out var wanted) || !IsValid(folder, relative))
             return null;
         return new FileLookup(folder, relative == Hidden ? null : relative, IsFolder: end == "/", (FileCodings)wanted)
         {
             ReportsMissingFolder = php == MissingFolderMark,
+            IsFromOldWorker = isOld,
         };
     }
 
@@ -127,20 +136,10 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
     {
         if (root is null)
             return walk.Error == Errno.AccessDenied ? DescribeFailure(walk) : new FoundFile(FileMatch.Unreadable);
+        if (IsRestricted)
+            return Restrict(walk, root, Select(walk, root));
         var missingDepth = ReportsMissingFolder && !Folder.RunsPhp && Relative is not null ? walk.FindMissingFolder(root, Relative) : 0;
-        if (missingDepth > 0)
-            return OpenBelowMissingFolder(walk, root, missingDepth);
-        var namesScript = Folder.RunsPhp && ScriptLength > 0 && IsScript(NameOf(FileMatch.ScriptWithPath));
-        var found = namesScript ? Open(walk, root, FileMatch.ScriptWithPath) : default;
-        if (found.Match == FileMatch.None && MayBePage && walk.FindBelow(root, Relative!) is not { Status.IsRegular: true })
-            found = Open(walk, root, FileMatch.Page);
-        if (found.Match == FileMatch.None && Relative is not null)
-            found = OpenPath(walk, root, walk.FindBelow(root, Relative));
-        if (found.Match == FileMatch.None && Relative is not null && Folder.HasListings)
-            found = FindListing(walk, root, walk.FindBelow(root, Relative));
-        if (found.Match == FileMatch.None && Relative is not null && Folder.RunsPhp && PhpFiles.IsScript(Folder.Index))
-            found = Open(walk, root, FileMatch.HtmlIndex);
-        return found.Match == FileMatch.None ? Open(walk, root, FileMatch.Fallback) : found;
+        return missingDepth > 0 ? OpenBelowMissingFolder(walk, root, missingDepth) : Select(walk, root);
     }
 
     // An encoded slash is refused, because rules may not have read it as a separator.
@@ -172,6 +171,8 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
     /// <summary>Tries the <see cref="KnownScripts"/> in the order of the walk.</summary>
     public FoundFile? FindKnownScript()
     {
+        if (!IsRestricted)
+            return null;
         if (Relative is null)
             return KnownScripts.Find(this, FileMatch.Fallback);
         if (ScriptLength > 0)
@@ -192,9 +193,10 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
     private string[] ListLaterFields()
     {
         string[] pages = [Folder.PageExtension, Folder.NotFoundPage];
-        if (Folder is { HasListings: false, Unhidden: "", IsInternal: false, InternalRoots: "" })
+        if (Folder is { HasListings: false, Unhidden: "", IsInternal: false, InternalRoots: "" } && !IsRestricted)
             return Folder is { PageExtension: "", NotFoundPage: "" } ? [] : pages;
-        return [.. pages, Folder.HasListings ? "on" : "", Folder.Unhidden, Folder.IsInternal ? "on" : "", Folder.InternalRoots];
+        string[] later = [.. pages, Folder.HasListings ? "on" : "", Folder.Unhidden, Folder.IsInternal ? "on" : "", Folder.InternalRoots];
+        return IsRestricted ? [.. later, Folder.ApplicationRoot, Folder.Url] : later;
     }
 
     public static FoundFile DescribeFailure(PathWalk walk) => walk.Error switch
@@ -210,6 +212,37 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         Reason = $"The link {link.Path} leads out of the root. To follow it, write {OutsideLink.ToSetting(Folder, [link])}.",
     };
 
+    private FoundFile Select(PathWalk walk, PathEntry root)
+    {
+        var namesScript = Folder.RunsPhp && ScriptLength > 0 && IsScript(NameOf(FileMatch.ScriptWithPath));
+        var found = namesScript ? Open(walk, root, FileMatch.ScriptWithPath) : default;
+        if (found.Match == FileMatch.None && MayBePage && walk.FindBelow(root, Relative!) is not { Status.IsRegular: true })
+            found = Open(walk, root, FileMatch.Page);
+        if (found.Match == FileMatch.None && Relative is not null)
+            found = OpenPath(walk, root, walk.FindBelow(root, Relative));
+        if (found.Match == FileMatch.None && Relative is not null && Folder.HasListings)
+            found = FindListing(walk, root, walk.FindBelow(root, Relative));
+        if (found.Match == FileMatch.None && Relative is not null && Folder.RunsPhp && PhpFiles.IsScript(Folder.Index))
+            found = Open(walk, root, FileMatch.HtmlIndex);
+        return found.Match == FileMatch.None ? Open(walk, root, FileMatch.Fallback) : found;
+    }
+
+    private FoundFile Restrict(PathWalk walk, PathEntry root, FoundFile found)
+    {
+        if (found.Match is FileMatch.Forbidden or FileMatch.Unreadable)
+            return found;
+        var name = found.Match is FileMatch.None or FileMatch.Listing ? null : NameOf(found.Match).TrimStart('/');
+        var script = found.ScriptRoot is null ? null : walk.FindBelow(root, name!);
+        var restrictions = new FileRestrictions(
+            name is null ? null : FileRestrictions.Locate(walk, root, Folder, name, hasFinalSlash: false),
+            IsUpload: script is not null && (UploadFolders.AreNamedIn(name) || UploadFolders.Contain(root, script)));
+        var isOwnPath = found.Match == FileMatch.File || Relative is null;
+        var requested = isOwnPath ? null : FileRestrictions.Locate(walk, root, Folder, Relative!, IsFolder);
+        if (script is not null && walk.Confirm() && restrictions.Own?.Levels.Any(level => level.File.Failure is not null) != true)
+            KnownScripts.Add(Folder, NameOf(found.Match), root.Status, script.Status, found.ScriptRoot!, restrictions);
+        return found.Restrict(restrictions.Evaluate(Folder, requested, isScript: script is not null));
+    }
+
     private FoundFile OpenBelowMissingFolder(PathWalk walk, PathEntry root, int depth)
     {
         var found = Open(walk, root, FileMatch.Fallback);
@@ -219,7 +252,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
 
     private FoundFile OpenPath(PathWalk walk, PathEntry root, PathEntry? entry) => entry switch
     {
-        { Status.IsFolder: true } => Open(walk, root, FileMatch.Index, walk.Find(entry, Folder.Index.TrimStart('/'))),
+        { Status.IsFolder: true } => Open(walk, root, FileMatch.Index, walk.FindBelow(entry, Folder.Index)),
         not null when IsFolder => new FoundFile(FileMatch.None),
         _ => Open(walk, root, FileMatch.File, entry),
     };
@@ -237,13 +270,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         if (!IsInside(walk, root, entry))
             return DescribeLink(OutsideLink.Find(walk, root, entry));
         if (IsScript(name))
-        {
-            var realRoot = Encoding.UTF8.GetBytes(root.Path);
-            if (walk.Confirm())
-                KnownScripts.Add(Folder, name, root.Status, entry.Status, realRoot);
-            return new FoundFile(match) { ScriptRoot = realRoot };
-        }
-
+            return new FoundFile(match) { ScriptRoot = Encoding.UTF8.GetBytes(root.Path) };
         if (walk.OpenRead(entry) is not { } file)
             return DescribeFailure(walk);
         var found = new FoundFile(match, file);

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
+using HaActors.Net.Htaccess;
 using HaActors.Net.Native;
 
 namespace HaActors.Net.Folders;
@@ -12,6 +13,9 @@ namespace HaActors.Net.Folders;
 internal readonly record struct FolderEntry(string Name, long Modified, long Length)
 {
     public bool IsFolder => Length < 0;
+
+    /// <summary>Null if no .htaccess restricts it. Entries with equal verdicts share one object.</summary>
+    public Verdict? Verdict { get; init; }
 }
 
 /// <summary>
@@ -23,17 +27,39 @@ internal sealed class FolderEntries
     private readonly ArrayBufferWriter<byte> _names = new();
     private readonly List<Row> _rows = [];
 
+    // Null outside an application, and for old workers. Their format has no verdicts.
+    private OrderedDictionary<ulong, Verdict>? _verdicts;
+
     public int Count => _rows.Count;
 
     public IEnumerable<string> Names => _rows.Select(row => Encoding.UTF8.GetString(NameOf(row)));
 
     /// <summary>Reads the result of <see cref="WriteTo"/>.</summary>
-    public static IEnumerable<FolderEntry> Read(Stream stream)
+    public static IEnumerable<FolderEntry> Read(Stream stream, bool hasVerdicts = false)
     {
         stream.Position = 0;
         using var reader = new BinaryReader(stream, Encoding.UTF8, leaveOpen: true);
+        List<Verdict?> verdicts = [null];
+        for (var count = hasVerdicts ? reader.ReadInt32() : 0; count > 0; count--)
+            verdicts.Add(Verdict.Read(reader));
         for (var count = reader.ReadInt32(); count > 0; count--)
-            yield return new FolderEntry(reader.ReadString(), reader.ReadInt64(), reader.ReadInt64());
+        {
+            var entry = new FolderEntry(reader.ReadString(), reader.ReadInt64(), reader.ReadInt64());
+            yield return hasVerdicts ? entry with { Verdict = verdicts[reader.Read7BitEncodedInt()] } : entry;
+        }
+    }
+
+    /// <param name="find">Receives the name of each entry, and whether it is a folder.</param>
+    public void AddVerdicts(Func<string, bool, Verdict?> find)
+    {
+        _verdicts = [];
+        foreach (ref var row in CollectionsMarshal.AsSpan(_rows))
+        {
+            if (find(Encoding.UTF8.GetString(NameOf(row)), row.IsFolder) is not { } verdict)
+                continue;
+            _verdicts.TryAdd(verdict.ComputeId(), verdict, out var index);
+            row = row with { Verdict = index + 1 };
+        }
     }
 
     public void Add(ReadOnlySpan<byte> name, in FileStatus status)
@@ -49,6 +75,13 @@ internal sealed class FolderEntries
     {
         CollectionsMarshal.AsSpan(_rows).Sort(Compare);
         using var writer = new BinaryWriter(stream, Encoding.UTF8, leaveOpen: true);
+        if (_verdicts is not null)
+        {
+            writer.Write(_verdicts.Count);
+            foreach (var verdict in _verdicts.Values)
+                verdict.WriteTo(writer);
+        }
+
         writer.Write(_rows.Count);
         foreach (var row in _rows)
         {
@@ -56,6 +89,8 @@ internal sealed class FolderEntries
             writer.Write(NameOf(row));
             writer.Write(row.Modified);
             writer.Write(row.Length);
+            if (_verdicts is not null)
+                writer.Write7BitEncodedInt(row.Verdict);
         }
 
         stream.Position = 0;
@@ -70,7 +105,8 @@ internal sealed class FolderEntries
         return byKind != 0 ? byKind : NameOf(one).SequenceCompareTo(NameOf(other));
     }
 
-    private readonly record struct Row(int NameStart, int NameLength, long Modified, long Length)
+    /// <param name="Verdict">Counted from 1; 0 for none.</param>
+    private readonly record struct Row(int NameStart, int NameLength, long Modified, long Length, int Verdict = 0)
     {
         public bool IsFolder => Length < 0;
     }

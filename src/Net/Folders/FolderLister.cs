@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Unicode;
 using HaActors.Net.Common;
+using HaActors.Net.Htaccess;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Sandbox;
 using Microsoft.Win32.SafeHandles;
@@ -114,7 +115,22 @@ internal sealed class FolderLister
         // Last, because following a link changes the thread's identity.
         _walk.Keep();
         var isComplete = _links.Names.All(name => TryAddFromKnownFolder(name) || TryAddLink(name)) && _foreignLinks.Names.All(TryAddLink);
+        _walk.ReturnToRoot();
+        if (isComplete && FileRestrictions.Locate(_walk, _root, _lookup.Folder, _lookup.Relative!, hasFinalSlash: true) is { } own)
+            _entries.AddVerdicts((name, isFolder) => FindVerdict(own.Levels, name, isFolder));
         return isComplete ? new FoundFile(FileMatch.Listing) : Unreadable;
+    }
+
+    /// <param name="levels">Those of the listed folder.</param>
+    private Verdict? FindVerdict(HtaccessLevel[] levels, string name, bool isFolder)
+    {
+        var settings = _lookup.Folder;
+        var path = Path.Join(_lookup.Relative, name);
+        _walk.ReturnToRoot();
+        if (isFolder && _walk.Find(_folder, name) is { } folder && HtaccessReader.Read(_walk, folder, out _) is { } file)
+            levels = [.. levels, new HtaccessLevel(file, settings.PathInApplication.Length + path.Length + 1)];
+        var target = FileRestrictions.Create(settings, levels, path, isFolder, path.Length, isFolder ? TargetKind.Folder : TargetKind.File);
+        return FileRestrictions.FindVerdict(settings, target, isScript: false);
     }
 
     private FoundFile RefuseAsTooLarge() => new(FileMatch.Forbidden)

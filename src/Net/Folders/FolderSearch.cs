@@ -1,37 +1,33 @@
 using System.IO.Enumeration;
-using System.Text;
 using HaActors.Net.Common;
+using HaActors.Net.Htaccess;
 using HaActors.Net.Model;
-using HaActors.Net.Native;
 
 namespace HaActors.Net.Folders;
 
 /// <summary>What a <see cref="FolderSearch"/> has found. The texts about links are printable.</summary>
 /// <param name="Links">The links that lead out of the folder.</param>
 /// <param name="LinkSetting">The line that would allow them.</param>
-/// <param name="AccessFiles">The folders with an .htaccess, outer ones first. The text is null if the file cannot be read.</param>
+/// <param name="AccessFiles">The folders with an .htaccess, outer ones first.</param>
+/// <param name="UploadedScripts">The paths of the scripts in folders named uploads.</param>
 /// <param name="IsComplete">False if the folder was too large or too slow.</param>
-public sealed record FolderFindings(
-    IReadOnlyList<string> Links, string LinkSetting, IReadOnlyList<(string Folder, string? Text)> AccessFiles, bool IsComplete);
+internal sealed record FolderFindings(
+    IReadOnlyList<string> Links, string LinkSetting, IReadOnlyList<(string Folder, HtaccessFile Content)> AccessFiles,
+    IReadOnlyList<string> UploadedScripts, bool IsComplete);
 
 /// <summary>Searches a static folder for what another web server would treat differently, from the top level down.</summary>
 /// <param name="isServed">Whether requests for a path below the root reach this folder. The path has a leading slash.</param>
-public sealed class FolderSearch(StaticFolder folder, Func<string, bool> isServed)
+internal sealed class FolderSearch(StaticFolder folder, Func<string, bool> isServed)
 {
-    private const int MaxEntries = 50_000, MaxRulesLength = 256 * 1024;
-
     private readonly FileLookup _lookup = new(folder, "", IsFolder: true);
-    private readonly Queue<string> _waiting = new([""]);
+    private readonly Queue<(string Path, bool IsUpload)> _waiting = new([("", false)]);
     private readonly HashSet<string> _linkedFolders = [];
     private readonly List<OutsideLink> _links = [];
-    private readonly List<(string, string?)> _accessFiles = [];
+    private readonly List<(string, HtaccessFile)> _accessFiles = [];
+    private readonly List<string> _uploadedScripts = [];
     private long _deadline;
-    private int _count;      // of folders and links
 
-    /// <summary>True to leave out the links to files. Finding those costs a system call for each file.</summary>
-    public bool SkipsFiles { get; init; }
-
-    private bool MayContinue => _count < MaxEntries && Environment.TickCount64 < _deadline;
+    private bool MayContinue => Environment.TickCount64 < _deadline;
 
     /// <summary>Returns null if the disk has not responded in time.</summary>
     /// <param name="limit">After half of this time, the search ends with what it has found.</param>
@@ -44,25 +40,36 @@ public sealed class FolderSearch(StaticFolder folder, Func<string, bool> isServe
     private FolderFindings Search(long deadline)
     {
         _deadline = deadline;
-        while (MayContinue && _waiting.TryDequeue(out var path))
-            Visit(path);
+        while (MayContinue && _waiting.TryDequeue(out var next))
+            Visit(next.Path, next.IsUpload);
         return new FolderFindings(
             [.. _links.Select(link => PrintableText.From(link.Path)).Order(StringComparer.Ordinal)],
             PrintableText.From(OutsideLink.ToSetting(folder, _links)),
             _accessFiles,
+            [.. _uploadedScripts.Order(StringComparer.Ordinal)],
             IsComplete: MayContinue);
     }
 
-    private void Visit(string path)
+    private void Visit(string path, bool isUpload)
     {
-        if (File.Exists($"{folder.Root}{path}/.htaccess"))
-            _accessFiles.Add((path, ReadRules(path)));
+        if (Path.Exists($"{folder.Root}{path}/.htaccess")
+            && Resolve($"{path}/", (walk, _, entry) => HtaccessReader.Read(walk, entry, out var _)) is { } file)
+        {
+            _accessFiles.Add((path, file));
+        }
+
         foreach (var (name, isFolder, isLink) in List(folder.Root + path))
         {
-            _count++;
             var child = $"{path}/{name}";
-            if (HiddenNames.IsVisible(folder, name) && isServed(isFolder ? $"{child}/" : child) && (!isLink || VisitLink(child)))
-                _waiting.Enqueue(child);
+            var isScript = !isFolder && HiddenNames.IsScript(folder, child);
+            if (!HiddenNames.IsVisible(folder, name) || !(isFolder || isLink || isUpload) || !isServed(isFolder ? $"{child}/" : child))
+                continue;
+            var isInUploads = isUpload || UploadFolders.AreNamedIn(name)
+                || (isLink && (isFolder || isScript) && Resolve(child, (_, root, entry) => UploadFolders.Contain(root, entry)));
+            if (isLink ? VisitLink(child) : isFolder)
+                _waiting.Enqueue((child, isInUploads));
+            if (isScript && isInUploads)
+                _uploadedScripts.Add(child);
         }
     }
 
@@ -75,15 +82,6 @@ public sealed class FolderSearch(StaticFolder folder, Func<string, bool> isServe
             return entry.Status.IsFolder && !root.IsWithin(entry) && _linkedFolders.Add(entry.Path);
         _links.Add(OutsideLink.Find(walk, root, entry));
         return false;
-    });
-
-    private string? ReadRules(string path) => Resolve($"{path}/.htaccess", (walk, _, entry) =>
-    {
-        using var file = entry.Status.IsRegular ? walk.OpenRead(entry) : null;
-        if (file is null || entry.Status.Length > MaxRulesLength)
-            return null;
-        var text = new byte[entry.Status.Length];
-        return Encoding.UTF8.GetString(text, 0, PathCalls.Read(file, text, 0)).TrimStart('\uFEFF');
     });
 
     /// <summary>Finds a path with the rights that a request has. Returns the default value if that fails.</summary>
@@ -110,11 +108,8 @@ public sealed class FolderSearch(StaticFolder folder, Func<string, bool> isServe
             var entries = new FileSystemEnumerable<(string Name, bool IsFolder, bool IsLink)>(
                 path,
                 (ref entry) => (entry.FileName.ToString(), entry.IsDirectory, entry.Attributes.HasFlag(FileAttributes.ReparsePoint)),
-                new EnumerationOptions { AttributesToSkip = 0 })
-            {
-                ShouldIncludePredicate = (ref entry) => !SkipsFiles || entry.IsDirectory || !MayContinue,
-            };
-            return [.. entries.TakeWhile(_ => MayContinue).Where(entry => entry.IsFolder || entry.IsLink).Take(MaxEntries)];
+                new EnumerationOptions { AttributesToSkip = 0 });
+            return [.. entries.TakeWhile(_ => MayContinue).Where(entry => entry.IsFolder || entry.IsLink || PhpFiles.IsScript(entry.Name))];
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

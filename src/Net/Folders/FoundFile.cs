@@ -1,4 +1,6 @@
 using System.Text;
+using HaActors.Net.Htaccess;
+using HaActors.Net.Native;
 using Microsoft.Win32.SafeHandles;
 
 namespace HaActors.Net.Folders;
@@ -43,6 +45,15 @@ internal readonly record struct FoundFile(FileMatch Match, SafeFileHandle? File 
     // In a code, announces the depth as the next byte.
     private const int HasMissingDepth = 0x40;
 
+    // In a code, announces the ID of a verdict as the next eight bytes.
+    private const int HasVerdict = 0x80;
+
+    /// <summary>Null if nothing restricts the result, and in the broker's reply.</summary>
+    public Verdict? Verdict { get; init; }
+
+    /// <summary>See <see cref="Verdict.ComputeId"/>; 0 if nothing restricts the result.</summary>
+    public ulong VerdictId { get; init; }
+
     /// <summary>
     /// The position in the path of a folder that does not exist, counted from 1; 0 if none is reported. Every path below that folder has
     /// this result. See <see cref="FileLookup.ReportsMissingFolder"/>.
@@ -59,15 +70,24 @@ internal readonly record struct FoundFile(FileMatch Match, SafeFileHandle? File 
     public bool IsOutside { get; init; }
 
     /// <summary>The first byte of the broker's reply.</summary>
-    public byte Code => (byte)((int)Match | (int)Siblings | (MissingDepth > 0 ? HasMissingDepth : 0));
+    public byte Code =>
+        (byte)((int)Match | (int)Siblings | (MissingDepth > 0 ? HasMissingDepth : 0) | (VerdictId != 0 ? HasVerdict : 0));
 
     /// <summary>True if the next byte of a reply is the <see cref="MissingDepth"/>.</summary>
     public static bool AnnouncesDepth(byte code) => (code & HasMissingDepth) != 0;
 
-    /// <summary>Reads a reply of the broker, without its file.</summary>
-    public static FoundFile FromReply(byte code, ReadOnlySpan<byte> text)
+    /// <summary>True if the next bytes of a reply are the <see cref="VerdictId"/>.</summary>
+    public static bool AnnouncesVerdict(byte code) => (code & HasVerdict) != 0;
+
+    /// <summary>Reads the code and the result of <see cref="ToReply"/>.</summary>
+    public static FoundFile FromReply(byte code, ReadOnlySpan<byte> rest) => AnnouncesVerdict(code)
+        ? FromText(code, rest[sizeof(ulong)..]) with { VerdictId = BitConverter.ToUInt64(rest) }
+        : FromText(code, rest);
+
+    /// <summary>Reads the code and the result of <see cref="ToText"/>.</summary>
+    public static FoundFile FromText(byte code, ReadOnlySpan<byte> text)
     {
-        var match = (FileMatch)(code & ~((int)FileCodings.All | HasMissingDepth));
+        var match = (FileMatch)(code & ~((int)FileCodings.All | HasMissingDepth | HasVerdict));
         var found = new FoundFile(match, Siblings: (FileCodings)code & FileCodings.All);
         if (AnnouncesDepth(code) && text is [var depth])
             return found with { MissingDepth = depth };
@@ -76,7 +96,34 @@ internal readonly record struct FoundFile(FileMatch Match, SafeFileHandle? File 
         return text.IsEmpty ? found : found with { ScriptRoot = text.ToArray() };
     }
 
-    /// <summary>Returns the rest of the broker's reply, or null.</summary>
+    public FoundFile Restrict(Verdict? verdict) =>
+        verdict is null ? this : this with { Verdict = verdict, VerdictId = verdict.ComputeId() };
+
+    /// <summary>Returns a file in memory with the <see cref="Verdict"/>. Null without one, or if no file can be made.</summary>
+    public SafeFileHandle? WriteVerdict()
+    {
+        if (Verdict is null)
+            return null;
+        SafeFileHandle? file = null;
+        try
+        {
+            file = new SafeFileHandle(MemoryFile.Create(), ownsHandle: true);
+            using var writer = new BinaryWriter(FolderLister.OpenStream(file, FileAccess.ReadWrite));
+            Verdict.WriteTo(writer);
+            return file;
+        }
+        catch (Exception)
+        {
+            // An exception that left a disk thread would end the process.
+            file?.Dispose();
+            return null;
+        }
+    }
+
+    /// <summary>Returns the rest of the broker's reply to a single lookup, or null.</summary>
+    public byte[]? ToReply() => VerdictId == 0 ? ToText() : [.. BitConverter.GetBytes(VerdictId), .. ToText() ?? []];
+
+    /// <summary>Returns the bytes for a result without a file, or null.</summary>
     public byte[]? ToText()
     {
         if (MissingDepth > 0)

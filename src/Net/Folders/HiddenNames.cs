@@ -24,6 +24,8 @@ internal static partial class HiddenNames
     /// <summary>True if <c>unhide</c> has the name.</summary>
     public static bool IsListed(StaticFolder folder, ReadOnlySpan<char> name)
     {
+        if (folder.Unhidden.Length == 0)
+            return false;
         foreach (var line in folder.Unhidden.AsSpan().Split('\n'))
         {
             var pattern = folder.Unhidden.AsSpan(line);

@@ -18,7 +18,8 @@ internal static class KnownScripts
 
     /// <param name="name">The script's path below the root.</param>
     /// <param name="realRoot">See <see cref="FoundFile.ScriptRoot"/>.</param>
-    public static void Add(StaticFolder folder, string name, in FileStatus root, in FileStatus script, byte[] realRoot)
+    public static void Add(
+        StaticFolder folder, string name, in FileStatus root, in FileStatus script, byte[] realRoot, FileRestrictions restrictions)
     {
         var now = Environment.TickCount64;
         if (now - Volatile.Read(ref _clearedAt) > LifetimeMilliseconds)
@@ -27,7 +28,7 @@ internal static class KnownScripts
             Known.Clear();
         }
 
-        Known[new Key(folder, name)] = new Script(root, script, realRoot, now);
+        Known[new Key(folder, name)] = new Script(root, script, realRoot, restrictions, now);
     }
 
     /// <summary>Returns null if the lookup needs a walk. May block.</summary>
@@ -43,7 +44,7 @@ internal static class KnownScripts
         if (match == FileMatch.Fallback && lookup.Relative is { } path && !PathCalls.IsMissing(Path.Join(root, path.Split('/')[0])))
             return null;
         return PathCalls.ReadStatus(root) == known.Root && PathCalls.ReadStatus(Path.Join(root, name)) == known.Status
-            ? new FoundFile(match) { ScriptRoot = known.RealRoot }
+            ? new FoundFile(match) { ScriptRoot = known.RealRoot }.Restrict(known.Restrictions.Evaluate(lookup, match))
             : null;
     }
 
@@ -52,5 +53,5 @@ internal static class KnownScripts
         public override int GetHashCode() => Folder.Root.GetHashCode() ^ Name.GetHashCode();
     }
 
-    private sealed record Script(FileStatus Root, FileStatus Status, byte[] RealRoot, long FoundAt);
+    private sealed record Script(FileStatus Root, FileStatus Status, byte[] RealRoot, FileRestrictions Restrictions, long FoundAt);
 }

@@ -24,11 +24,13 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
     // the path, so the account need not be able to enter them.
     private readonly List<PathEntry> _trusted = [];
     private readonly List<PathEntry> _deferred = [];
+
+    // The steps since the root, with their links followed. The entry is null if the name does not exist.
+    private readonly List<Child> _children = [];
     private bool _isTrusted;
     private bool _isResumed, _isInvalid;
     private int _rootHandles, _rootLinks;
-    private string _lastFolderPath = "";
-    private PathEntry? _root, _lastFolder;
+    private PathEntry? _root;
 
     /// <summary>True to leave the checks of the owners to <see cref="Confirm"/>. That spares two changes of identity per name.</summary>
     public bool DefersOwners { get; set; }
@@ -80,41 +82,51 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
     {
         CloseFrom(_rootHandles);
         Links.RemoveRange(_rootLinks, Links.Count - _rootLinks);
-        _lastFolder = null;
+        _children.Clear();
     }
 
-    /// <summary>Like <see cref="Find"/> for a relative path, but walks only once to the folder of several files.</summary>
-    public PathEntry? FindBelow(PathEntry root, string path)
+    /// <summary>Like <see cref="Find"/> for a relative path, but takes each step only once.</summary>
+    public PathEntry? FindBelow(PathEntry folder, string path)
     {
-        var slash = path.LastIndexOf('/');
-        if (slash <= 0)
-            return Find(root, path);
-        if (_lastFolder is null || !path.AsSpan(0, slash).SequenceEqual(_lastFolderPath))
+        var at = folder;
+        foreach (var name in path.AsSpan().Split('/'))
         {
-            _lastFolderPath = path[..slash];
-            _lastFolder = Find(root, _lastFolderPath);
+            if (at is not null && !path.AsSpan(name).IsEmpty)
+                at = FindChild(at, path.AsSpan(name));
         }
 
-        return _lastFolder is null ? null : Find(_lastFolder, path[(slash + 1)..]);
+        return at;
+    }
+
+    /// <summary>Takes one step of <see cref="FindBelow"/>.</summary>
+    public PathEntry? FindChild(PathEntry folder, ReadOnlySpan<char> name)
+    {
+        foreach (var known in _children)
+        {
+            if (ReferenceEquals(known.Folder, folder) && name.SequenceEqual(known.Name))
+                return known.Entry ?? Fail(Errno.NoEntry);
+        }
+
+        var text = name.ToString();
+        var entry = StepAndFollow(folder, text);
+        if (entry is not null || Error == Errno.NoEntry)
+            _children.Add(new Child(folder, text, entry));
+        return entry;
     }
 
     /// <summary>
-    /// Walks to the folder of a relative path, for <see cref="FindBelow"/>. Returns the position of the name that does not exist, counted
-    /// from 1. Returns 0 if the folder exists, or the walk has failed for another reason.
+    /// Walks to the folder of a relative path. Returns the position of the name that does not exist, counted from 1. Returns 0 if the
+    /// folder exists, or the walk has failed for another reason.
     /// </summary>
     public int FindMissingFolder(PathEntry root, string path)
     {
-        var slash = path.LastIndexOf('/');
-        if (slash <= 0)
-            return 0;
-        _lastFolderPath = path[..slash];
-        _lastFolder = root;
+        var at = root;
         var depth = 0;
-        foreach (var name in _lastFolderPath.Split('/'))
+        foreach (var name in path.Split('/').AsSpan(..^1))
         {
             depth++;
-            _lastFolder = StepAndFollow(_lastFolder, name);
-            if (_lastFolder is null)
+            at = FindChild(at, name);
+            if (at is null)
                 return Error == Errno.NoEntry ? depth : 0;
         }
 
@@ -178,6 +190,16 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
             _isInvalid |= FindDeniedOwner(entry) is not null;
         _deferred.Clear();
         return !_isInvalid;
+    }
+
+    /// <summary>Gives the thread its own identity until the next step.</summary>
+    public void RestoreRights() => _rights.Dispose();
+
+    /// <summary>Returns a new walk for the same account. This one must rest until that is disposed.</summary>
+    public PathWalk BeginOther()
+    {
+        RestoreRights();
+        return new PathWalk(account, maySwitch);
     }
 
     public void Dispose()
@@ -307,4 +329,6 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
 
         return null;
     }
+
+    private sealed record Child(PathEntry Folder, string Name, PathEntry? Entry);
 }

@@ -96,9 +96,6 @@ public sealed record HttpPoolSettings : HttpRuleSettings
     /// <summary>The folder that the backend serves instead of using servers, or null.</summary>
     public StaticFolder? Folder { get; init; }
 
-    /// <summary>Null unless <see cref="Folder"/> belongs to a site's PHP application.</summary>
-    public PrivateFileSettings? PrivateFiles { get; init; }
-
     /// <summary>Null unless the backend belongs to a site.</summary>
     public RouteSettings? Route { get; init; }
 
@@ -213,19 +210,19 @@ public enum HttpReuse
 /// <param name="Unhidden">The hidden names that are served, one on each line. <c>*</c> stands for any part of a name.</param>
 /// <param name="IsInternal">True if only the site's application selects the files, so that no name is hidden.</param>
 /// <param name="InternalRoots">The roots of the site's internal paths, one on each line. Their files count as missing here.</param>
+/// <param name="ApplicationRoot">
+/// The root itself or a folder above it, if it belongs to a site's PHP application; otherwise empty. Backups, dumps, databases, logs and
+/// private keys are then hidden, and the .htaccess files from that folder down apply.
+/// </param>
+/// <param name="Url">In an application: the decoded path under which clients see the root, without a final slash.</param>
 public sealed record StaticFolder(
     string Root, string Index, string Fallback, string User = "", bool Precompressed = true, bool RunsPhp = false, string LinkTargets = "",
     string PageExtension = "", string NotFoundPage = "", bool HasListings = false, string Unhidden = "", bool IsInternal = false,
-    string InternalRoots = "");
-
-/// <summary>Hides backups, dumps, databases, logs and private keys, and closes what the .htaccess files of a folder close.</summary>
-/// <param name="Rules">The last one that matches decides. Those for whole folders come first, and outer folders before inner ones.</param>
-public sealed record PrivateFileSettings(ImmutableArray<HtaccessRule> Rules);
-
-/// <summary>A part of an .htaccess file that refuses or admits every client.</summary>
-/// <param name="Folder">The path below the root, with a leading slash; empty for the root.</param>
-/// <param name="Names">A regular expression for the names of files at any depth; null for all.</param>
-public sealed record HtaccessRule(string Folder, string? Names, bool IsClosed);
+    string InternalRoots = "", string ApplicationRoot = "", string Url = "")
+{
+    /// <summary>The path from the application's root to this one, with a final slash; empty if they are the same.</summary>
+    internal string PathInApplication => ApplicationRoot == Root ? "" : $"{Root[ApplicationRoot.Length..].Trim('/')}/";
+}
 
 /// <summary>How a backend's FastCGI servers are called.</summary>
 /// <param name="Root">The folder as the servers see it; empty if that is the node's path.</param>
@@ -234,6 +231,12 @@ public sealed record PhpSettings(string Root, ImmutableArray<PhpVariable> Variab
 {
     /// <summary>A regular expression for the paths below the root of the scripts that may run; empty for all.</summary>
     public string Scripts { get; init; } = "";
+
+    /// <summary>Like <see cref="Scripts"/>, for those that may run although they are in a folder named uploads; empty for none.</summary>
+    public string UploadScripts { get; init; } = "";
+
+    /// <summary>The entries of <c>php-scripts</c>, one on each line.</summary>
+    public string ScriptEntries { get; init; } = "";
 
     /// <summary>The template for the query of the fallback script, without the leading question mark; empty for none.</summary>
     public string FallbackQuery { get; init; } = "";

@@ -25,6 +25,9 @@ internal enum BrokerRequest : byte
 
     /// <summary>Reads a folder. The reply has the hash of its entries, and a file in memory with them; never the folder itself.</summary>
     Listing = 7,
+
+    /// <summary>Repeats a lookup. The reply has a file in memory with its verdict, if it has one.</summary>
+    Verdict = 8,
 }
 
 /// <summary>

@@ -25,8 +25,8 @@ internal sealed record StampedLookup(FileLookup Lookup, long KnownStamp);
 
 /// <summary>
 /// The format of <see cref="BrokerRequest.StaticFiles"/>, which later releases must accept from old workers. A request has the folder and
-/// then the lookups. Its reply has the results of the first few or of all: each a code, perhaps the depth of a missing folder, a
-/// <see cref="LookupPayload"/>, perhaps a status, and bytes with their length.
+/// then the lookups. Its reply has the results of the first few or of all: each a code, perhaps the depth of a missing folder, perhaps
+/// the ID of a verdict, a <see cref="LookupPayload"/>, perhaps a status, and bytes with their length.
 /// </summary>
 internal static class LookupMessages
 {
@@ -92,6 +92,8 @@ internal static class LookupMessages
         writer.Write(found.Code);
         if (found.MissingDepth > 0)
             writer.Write(found.MissingDepth);
+        if (found.VerdictId != 0)
+            writer.Write(found.VerdictId);
         writer.Write((byte)payload);
         if (payload >= LookupPayload.Content)
         {
@@ -109,12 +111,14 @@ internal static class LookupMessages
     }
 
     /// <summary>Reads a result up to its bytes.</summary>
-    public static (byte Code, byte MissingDepth, LookupPayload Payload, FileStatus Status, int Length) ReadResult(BinaryReader reader)
+    public static (byte Code, byte MissingDepth, ulong VerdictId, LookupPayload Payload, FileStatus Status, int Length) ReadResult(
+        BinaryReader reader)
     {
         var code = reader.ReadByte();
         var depth = FoundFile.AnnouncesDepth(code) ? reader.ReadByte() : default;
+        var verdictId = FoundFile.AnnouncesVerdict(code) ? reader.ReadUInt64() : 0;
         var payload = (LookupPayload)reader.ReadByte();
-        return (code, depth, payload, payload >= LookupPayload.Content ? ReadStatus(reader) : default, reader.ReadInt32());
+        return (code, depth, verdictId, payload, payload >= LookupPayload.Content ? ReadStatus(reader) : default, reader.ReadInt32());
     }
 
     private static FileStatus ReadStatus(BinaryReader reader) => new(

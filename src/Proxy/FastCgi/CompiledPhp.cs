@@ -12,6 +12,7 @@ internal sealed class CompiledPhp(PhpSettings settings, string folder, string pr
     private const string DeploymentLink = "/current/";
 
     private readonly Regex? _scripts = settings.Scripts.Length == 0 ? null : new Regex(settings.Scripts);
+    private readonly Regex? _uploads = settings.UploadScripts.Length == 0 ? null : new Regex(settings.UploadScripts);
     private readonly byte[]? _root = settings.Root.Length == 0 ? null : Encoding.UTF8.GetBytes(settings.Root.TrimEnd('/'));
     private readonly (byte[] Own, byte[] Theirs)? _deployment = FindDeployment($"{folder.TrimEnd('/')}/", $"{settings.Root.TrimEnd('/')}/");
 
@@ -47,6 +48,9 @@ internal sealed class CompiledPhp(PhpSettings settings, string folder, string pr
     /// <summary>True if <c>php-scripts</c> lets a script run.</summary>
     /// <param name="script">Its path below the root, with a leading slash.</param>
     public bool Lists(string script) => _scripts?.IsMatch(script) != false;
+
+    /// <summary>Like <see cref="Lists"/>, for a script in a folder named uploads.</summary>
+    public bool ListsUpload(string script) => _uploads?.IsMatch(script) == true;
 
     /// <summary>Returns the root as the servers see it. PHP caches the target of a link, so it must get the path of the release.</summary>
     /// <param name="resolved">The root on the node, with its links resolved.</param>

@@ -12,7 +12,11 @@ namespace HaActors.Proxy.Folders;
 /// <summary>A lookup that has begun.</summary>
 /// <param name="Known">The result that it will replace, or null.</param>
 /// <param name="ScriptCount">See <see cref="StaticFile.ScriptCount"/>.</param>
-internal sealed record PendingLookup(ServedFolder Folder, byte[] Key, FileLookup Lookup, StaticFile? Known, long Time, long ScriptCount);
+internal sealed record PendingLookup(ServedFolder Folder, byte[] Key, FileLookup Lookup, StaticFile? Known, long Time, long ScriptCount)
+{
+    /// <summary>That of the result, once it is known.</summary>
+    public CompiledVerdict? Verdict { get; init; }
+}
 
 /// <summary>Looks files up, and keeps the <see cref="FileCache"/> up to date. Only disk threads call the methods that may block.</summary>
 /// <param name="broker">Null to open files directly.</param>
@@ -26,6 +30,7 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
 
     private const int MaxStoredLength = 256 * 1024;
     private const int ReadSize = 64 * 1024;
+    private const int MaxAttempts = 3;
 
     public FileCache Cache => cache;
 
@@ -51,7 +56,7 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
         try
         {
             var startedAt = Environment.TickCount64;
-            var found = broker is null ? pending.Lookup.Open() : OpenThrough(broker, pending.Lookup);
+            var found = Open(ref pending);
             // Batches that time out would fill the broker's backlog with lookups for which no request waits.
             if (found.Match != FileMatch.Unreadable && Environment.TickCount64 - startedAt < BrokerBatch.TimeoutMilliseconds)
                 pending.Folder.IsStalled = false;
@@ -138,6 +143,25 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
         return body;
     }
 
+    /// <summary>Also finds the result's verdict. The lookup is repeated if an .htaccess changes between the two requests.</summary>
+    private FoundFile Open(ref PendingLookup pending)
+    {
+        var verdicts = pending.Folder.Verdicts;
+        for (var attempt = 0; attempt < MaxAttempts; attempt++)
+        {
+            var found = broker is null ? pending.Lookup.Open() : OpenThrough(broker, pending.Lookup);
+            if (found.VerdictId == 0)
+                return found;
+            var verdict = found.Verdict is { } own ? verdicts.Add(own) : verdicts.Find(found.VerdictId);
+            pending = pending with { Verdict = verdict ?? verdicts.Fetch(broker!, pending.Lookup, found.VerdictId) };
+            if (pending.Verdict is not null)
+                return found;
+            found.File?.Dispose();
+        }
+
+        return new FoundFile(FileMatch.Unreadable);
+    }
+
     /// <summary>Returns null if the content is incomplete, or the budget has no room. The caller releases the body.</summary>
     private StoredBody? TryCopy(ReadOnlySpan<byte> content, long length)
     {
@@ -174,6 +198,7 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
         {
             ScriptCount = pending.ScriptCount,
             Siblings = found.Siblings,
+            Verdict = pending.Verdict,
             Status = status,
             Head = StaticFile.CreateHead(pending.Lookup, found, status),
             Body = body,
@@ -194,6 +219,7 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
         var file = new StaticFile(pending.Lookup, found.Match, pending.Time, found.ScriptRoot)
         {
             Refusal = found.Reason is null ? null : new(found.IsOutside ? RefusalKind.Link : RefusalKind.File, found.Reason),
+            Verdict = pending.Verdict,
         };
         cache.OnLookedUp?.Invoke(file);
         if (pending.Known is not null || cache.NewMisses.TryTake(pending.Time))

@@ -74,14 +74,29 @@ internal sealed class LookupBatch(EventLoop loop, BrokerClient broker, FileLoade
 
     private bool TryDeliver(FileFetch fetch, PendingLookup pending, ref ReadOnlySpan<int> descriptors)
     {
-        var (code, missingDepth, payload, status, length) = LookupMessages.ReadResult(Reader);
+        var (code, missingDepth, verdictId, payload, status, length) = LookupMessages.ReadResult(Reader);
         var bytes = buffer.AsSpan((int)Reader.BaseStream.Position, length);
         Reader.BaseStream.Position += length;
-        var found = FoundFile.FromReply(code, payload == LookupPayload.Text ? bytes : default) with { MissingDepth = missingDepth };
+        var found = FoundFile.FromText(code, payload == LookupPayload.Text ? bytes : default) with { MissingDepth = missingDepth };
         if (payload == LookupPayload.Descriptor && !descriptors.IsEmpty)
         {
-            fetch.Read(pending, found with { File = new SafeFileHandle(descriptors[0], ownsHandle: true) });
+            found = found with { File = new SafeFileHandle(descriptors[0], ownsHandle: true) };
             descriptors = descriptors[1..];
+        }
+
+        if (verdictId != 0)
+            pending = pending with { Verdict = pending.Folder.Verdicts.Find(verdictId) };
+        // Only a disk thread can fetch an unknown verdict.
+        if (verdictId != 0 && pending.Verdict is null)
+        {
+            if (found.File is not null)
+                pending.Folder.Queue.Close(found.File);
+            return false;
+        }
+
+        if (found.File is not null)
+        {
+            fetch.Read(pending, found);
             return true;
         }
 

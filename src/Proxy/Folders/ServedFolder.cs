@@ -30,6 +30,8 @@ internal sealed class ServedFolder(StaticFolder settings)
 
     public DiskQueue Queue { get; } = new(MaxBacklog);
 
+    public VerdictStore Verdicts { get; } = new();
+
     /// <summary>The path of a request for <see cref="StaticFolder.NotFoundPage"/>.</summary>
     public byte[] NotFoundPath { get; } = Encoding.UTF8.GetBytes($"/{settings.NotFoundPage.TrimStart('/')}");
 

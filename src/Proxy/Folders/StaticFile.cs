@@ -31,6 +31,14 @@ internal sealed class StaticFile(FileLookup lookup, FileMatch match, long checke
     /// <summary>Null unless the match is <see cref="FileMatch.Forbidden"/>.</summary>
     public Refusal? Refusal { get; init; }
 
+    /// <summary>Null unless an .htaccess or a folder of uploads restricts the result.</summary>
+    public CompiledVerdict? Verdict { get; init; }
+
+    /// <summary>True for a backup, dump, database, log or key that its application hides.</summary>
+    public bool IsHidden { get; } = lookup.Folder.ApplicationRoot.Length > 0
+        && match is not (FileMatch.None or FileMatch.Forbidden or FileMatch.Unreadable)
+        && PrivateFiles.IsHidden(lookup.Folder, Path.GetFileName(lookup.NameOf(match).AsSpan()));
+
     /// <summary>The <see cref="FastCgi.ScriptActivity.Count"/> when the lookup began; -1 for a result without content.</summary>
     public long ScriptCount { get; init; } = -1;
 

@@ -1,3 +1,5 @@
+using HaActors.Net.Folders;
+
 namespace HaActors.Proxy.Frontends;
 
 /// <summary>
@@ -37,6 +39,21 @@ internal sealed class ScriptPermission(LoopPath[] paths)
         }
 
         return null;
+    }
+
+    /// <summary>True if a script has an entry with <c>php</c> that names a folder of uploads below the script's root.</summary>
+    /// <param name="prefix">The URL path of that root.</param>
+    /// <param name="name">The script's normalized path below it.</param>
+    public bool RunsUpload(ReadOnlySpan<byte> prefix, ReadOnlySpan<byte> name)
+    {
+        foreach (var (path, _) in _entries)
+        {
+            var below = path.Settings.Prefix.AsSpan(Math.Min(prefix.Length, path.Settings.Prefix.Length));
+            if (path.Settings.RunsScripts == true && UploadFolders.AreNamedIn(below) && path.Matches([.. prefix, .. name]))
+                return true;
+        }
+
+        return false;
     }
 
     private static string Describe(LoopPath path) =>

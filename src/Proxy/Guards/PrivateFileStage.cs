@@ -13,7 +13,7 @@ internal sealed class PrivateFileStage(EventLoop loop) : RequestStage("private-f
 
     public override void OnResponse(RequestContext request, ref ResponseEditor response)
     {
-        if (!request.HasLogin || !(request.ServesFile || request.Redirect is not null))
+        if (!(request.HasLogin || request.IsPrivate) || !(request.ServesFile || request.Redirect is not null))
             return;
         var changes = response.Changes ??= request.BeginResponseChanges();
         var view = new MessageView(response.Bytes, response.Head, null, response.Head.Status, request.Client, changes);

@@ -1,9 +1,10 @@
 using System.Text;
+using HaActors.Net.Folders;
+using HaActors.Net.Htaccess;
 using HaActors.Net.Model;
 using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Folders;
 using HaActors.Proxy.Frontends;
-using HaActors.Proxy.Matching;
-using HaActors.Proxy.Rules;
 
 namespace HaActors.Proxy.Listings;
 
@@ -21,7 +22,7 @@ internal sealed class ListingFilter
 
     private readonly SiteGuards? _guards;
     private readonly ListingRules _rules;
-    private readonly PrivateFiles? _privateFiles;
+    private readonly Dictionary<Verdict, bool> _isClosed = new(ReferenceEqualityComparer.Instance);
     private readonly ListingKey _key;
     private readonly byte[] _written, _normalized;
     private readonly PathMatches _matches = new();
@@ -33,7 +34,6 @@ internal sealed class ListingFilter
         _guards = site?.CopyGuards(maxLength);
         _rules = new ListingRules(key.Host, maxLength);
         _rules.Pass([.. key.Rules.Frontend, .. key.Rules.Backend]);
-        _privateFiles = site?.FindTarget(Encoding.Latin1.GetBytes(key.OwnUrl), withPatterns: false).Backend.Http?.PrivateFiles;
         _key = key;
         _written = new byte[maxLength];
         _normalized = new byte[maxLength];
@@ -52,15 +52,19 @@ internal sealed class ListingFilter
         site is { Settings.Paths.Length: > 1 } || key.Rules is not ([], []) ? new ListingFilter(site, key) : null;
 
     /// <param name="link">See <see cref="ListingPage.LinkTo"/>.</param>
-    public bool Shows(string link) => !IsPrivate(link) && IsOpen(_key.OwnUrl, link) && (_key.Url == _key.OwnUrl || IsOpen(_key.Url, link));
+    public bool Shows(FolderEntry entry, string link) =>
+        !IsPrivate(entry) && IsOpen(_key.OwnUrl, link) && (_key.Url == _key.OwnUrl || IsOpen(_key.Url, link));
 
-    private bool IsPrivate(string link)
+    private bool IsPrivate(FolderEntry entry)
     {
-        if (_privateFiles is null)
+        if (!entry.IsFolder && PrivateFiles.IsHidden(_key.Folder, entry.Name))
+            return true;
+        const GuardKinds admitting = GuardKinds.Allow | GuardKinds.Password | GuardKinds.Login;
+        if (entry.Verdict is not { } verdict || _passed.Any(guard => (guard.Kind & admitting) != 0))
             return false;
-        var path = Patterns.EncodeFilePath($"/{Path.Join(_key.Relative, Uri.UnescapeDataString(link))}");
-        var isGuarded = _passed.Any(guard => guard.Kind is GuardKinds.Allow or GuardKinds.Password or GuardKinds.Login);
-        return _privateFiles.IsHidden(path) || (!isGuarded && _privateFiles.FindClosingFolder(path) is not null);
+        if (!_isClosed.TryGetValue(verdict, out var isClosed))
+            _isClosed[verdict] = isClosed = new CompiledVerdict(verdict).IsPrivate;
+        return isClosed;
     }
 
     private bool IsOpen(string folder, string link)

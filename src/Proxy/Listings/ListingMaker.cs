@@ -90,7 +90,8 @@ internal sealed class ListingMaker(IMemoryRoom room, BrokerClient? broker, Func<
         var page = new StoredBody(room, expectedLength: 0);
         try
         {
-            foreach (var part in ListingPage.Write(key.Url, FolderEntries.Read(entries), ListingFilter.Create(site, key)))
+            var all = FolderEntries.Read(entries, hasVerdicts: key.Folder.ApplicationRoot.Length > 0);
+            foreach (var part in ListingPage.Write(key.Url, all, ListingFilter.Create(site, key)))
             {
                 if (!page.TryAppend(Encoding.UTF8.GetBytes(part)) || !fits(key, page))
                     return null;

@@ -63,7 +63,7 @@ internal static class ListingPage
     /// <param name="url">See <see cref="ListingKey.Url"/>.</param>
     public static IEnumerable<string> Write(string url, IEnumerable<FolderEntry> entries, ListingFilter? filter)
     {
-        using var shown = entries.Select(entry => new Row(entry, LinkTo(entry))).Where(row => filter?.Shows(row.Link) != false)
+        using var shown = entries.Select(entry => new Row(entry, LinkTo(entry))).Where(row => filter?.Shows(row.Entry, row.Link) != false)
             .GetEnumerator();
         var first = new Queue<Row>();
         while (first.Count <= MaxTableRows && shown.MoveNext())

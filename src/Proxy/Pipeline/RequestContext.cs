@@ -101,6 +101,9 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     /// <summary>True if the response is a file or listing of the backend's folder.</summary>
     public bool ServesFile { get; set; }
 
+    /// <summary>True if other clients may be refused that file, or get another listing.</summary>
+    public bool IsPrivate { get; set; }
+
     /// <summary>The request of which this one is a copy, or null.</summary>
     public RequestContext? Original { get; private set; }
 
@@ -439,6 +442,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         Redirect = null;
         IsFileMissing = false;
         ServesFile = false;
+        IsPrivate = false;
         Original = null;
         NameKind = NameKind.None;
         _counters.Clear();

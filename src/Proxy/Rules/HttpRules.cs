@@ -93,10 +93,6 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
     /// <summary>The folder that a backend serves, or null.</summary>
     public StaticFolder? Folder { get; } = (settings as HttpPoolSettings)?.Folder;
 
-    /// <summary>See <see cref="HttpPoolSettings.PrivateFiles"/>.</summary>
-    public PrivateFiles? PrivateFiles { get; } =
-        settings is HttpPoolSettings { PrivateFiles: { } files, Folder: { } root } ? new PrivateFiles(files, root) : null;
-
     /// <summary>True if the site or path admits only some networks.</summary>
     public bool HasAllowList { get; } = settings is HttpPoolSettings { Route.Allowed: not null };
 

@@ -10,7 +10,6 @@ using HaActors.Proxy.Folders;
 using HaActors.Proxy.Guards;
 using HaActors.Proxy.Listings;
 using HaActors.Proxy.Pipeline;
-using HaActors.Proxy.Rules;
 
 namespace HaActors.Proxy.Stages;
 
@@ -144,6 +143,8 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Resou
         var rules = request.BackendRules!;
         if (request.IsFileMissing && file?.Match != FileMatch.File)
             return _responder.SendErrorPage(request, 404);
+        if (file?.Match == FileMatch.None && !rules.FallsBackToServers && RefusePrivate(request, file) is { } closed)
+            return closed;
         if (file?.Match == FileMatch.None && rules is { Folder.NotFoundPage: not "", FallsBackToServers: false })
         {
             request.IsFileMissing = true;
@@ -155,33 +156,28 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Resou
         var result = guards.Check(request, file, out var refusal);
         if (result != StageResult.Continue)
             return result;
-        if (rules.PrivateFiles is { } files && !request.IsFileMissing && RefusePrivate(request, files, file) is { } refused)
+        if (!request.IsFileMissing && RefusePrivate(request, file) is { } refused)
             return refused;
+        if (file.Script is { } script)
+            refusal ??= PrivateFiles.FindScriptRefusal(request, file, script);
         if (refusal is not null)
             return _responder.RefuseScript(request, new Refusal(RefusalKind.Script, refusal));
-        if (file.Script is { } script && !rules.Php!.Lists(script.Path))
-            return _responder.RefuseScript(request, new Refusal(RefusalKind.Script, $"To run {script.Path}, add it to php-scripts."));
         if (file is { Match: FileMatch.Fallback, Script: null })
             fallback.Prepare(request, file);
         request.ServesFile = file.Script is null;
         return file.Match == FileMatch.Listing ? _listings.Begin(request, file) : _responder.Respond(request, file);
     }
 
-    /// <summary>Returns null if the file is open. The site's own login or <c>allow</c> takes the place of an .htaccess.</summary>
-    private StageResult? RefusePrivate(RequestContext request, PrivateFiles files, StaticFile file)
+    /// <summary>Returns null if the file is open.</summary>
+    private StageResult? RefusePrivate(RequestContext request, StaticFile file)
     {
-        if (files.IsHidden(file.OwnPath))
-        {
-            const string hidden = "The name is that of a backup, dump, database, log or key. To serve the file, add its name to unhide.";
-            return _responder.RefuseScript(request, new Refusal(RefusalKind.Script, hidden));
-        }
-
-        var hasAllowList = request.Paths.Selected is null ? request.BackendRules!.HasAllowList : request.Paths.HasGuard(GuardKinds.Allow);
-        if (request.HasLogin || hasAllowList || files.FindClosingFolder(file.OwnPath) is not { } folder)
+        if (file.IsHidden)
+            return _responder.RefuseScript(request, new Refusal(RefusalKind.Script, PrivateFiles.HiddenReason));
+        if (PrivateFiles.FindRefusal(request, file) is not { } refusal)
             return null;
         request.Refusal = new Refusal(
-            RefusalKind.Script, $"{folder}/.htaccess closes the file. Give its path a login or allow, or add its name to unhide.");
-        return _responder.SendErrorPage(request, 403);
+            RefusalKind.Script, $"{refusal.Reason}. To open the path, give it a login or allow, or add its name to unhide.");
+        return _responder.SendErrorPage(request, refusal.Status);
     }
 
     /// <summary>Returns false if the request must wait for a lookup. A free thread refreshes a file that will soon expire.</summary>

@@ -91,6 +91,25 @@ public sealed class ResourceBrokerTests : IDisposable
     }
 
     [Fact]
+    public void Reply_names_a_verdict_that_the_worker_can_fetch_unless_it_is_of_release_0_13()
+    {
+        _files.Write("site/.htaccess", string.Concat(Enumerable.Range(0, 5000).Select(n => $"Deny from 10.{n / 250}.{n % 250}.0/24\n")));
+        var earlier = _site with { RunsPhp = true };
+        var lookup = new FileLookup(earlier with { ApplicationRoot = _site.Root }, "missing", IsFolder: false);
+        _broker.Grants.Set("php", new BrokerGrants([], [earlier, lookup.Folder]));
+
+        var id = FileLoader.OpenThrough(_client, lookup).VerdictId;
+        var batched = _client.CallForBytes(BrokerRequest.StaticFiles, Batch(lookup.Folder, "missing"), out _);
+        var verdict = new VerdictStore().Fetch(_client, lookup, id)!;
+
+        Assert.Equal(id, LookupMessages.ReadResult(new BinaryReader(new MemoryStream(batched!))).VerdictId);
+        Assert.Equal(403, verdict.FindRefusal([10, 19, 249, 7], isRead: true)?.Status);
+        Assert.Null(verdict.FindRefusal([10, 20, 0, 7], isRead: true));
+        var old = (lookup with { Folder = earlier, IsFromOldWorker = true }).ToRequest();
+        Assert.Equal([(byte)FileMatch.None], _client.CallForBytes(BrokerRequest.StaticFile, old, out _)!);
+    }
+
+    [Fact]
     public void Refusal_has_its_reason()
     {
         var found = FileLoader.OpenThrough(_client, new FileLookup(_site, "link", IsFolder: false));

@@ -8,6 +8,7 @@ need_debian "the counterpart tests" ip=iproute2 '/usr/lib/*/libpcap.so.0.8=libpc
     /usr/share/roundcube/index.php=roundcube-core \
     /usr/lib/galera/libgalera_smm.so=galera-4 wsrep_sst_mariabackup=mariadb-server mariabackup=mariadb-backup socat=socat \
     /usr/share/mediawiki/index.php=mediawiki '/usr/lib/php/*/sqlite3.so=php-sqlite3' /usr/share/dokuwiki/doku.php=dokuwiki \
+    /usr/sbin/apache2=apache2-bin '/usr/lib/apache2/modules/libphp*.so=libapache2-mod-php' \
     /usr/share/phpmyadmin/index.php=phpmyadmin gnutls-cli=gnutls-bin \
     /usr/sbin/fcgiwrap=fcgiwrap /usr/lib/cgit/cgit.cgi=cgit /etc/gitweb.conf=gitweb /usr/share/perl5/CGI.pm=libcgi-pm-perl \
     /usr/sbin/smokeping=smokeping /usr/share/doc/ruby-railties=ruby-railties puma=puma \

@@ -1,4 +1,5 @@
 using HaActors.Host.Preflight;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Proxy.Php;
 
@@ -24,7 +25,7 @@ public sealed class FolderCheckTests : PhpTest
 
     [Theory]
     [InlineData("Require all denied", "", true)]
-    [InlineData("<IfModule !mod_authz_core.c>\r\n  Order allow,deny\r\n  Deny from all\r\n</IfModule>", "", true)]
+    [InlineData("<IfModule mod_access_compat.c>\r\n  Order allow,deny\r\n  Deny from all\r\n</IfModule>", "", true)]
     [InlineData("<Files *>\nRequire all denied\n</Files>", "", true)]
     [InlineData("<FilesMatch \"[.]php$\">\nRequire all denied\n</FilesMatch>", "", false)]
     [InlineData("# Require all denied", "", false)]
@@ -46,18 +47,54 @@ public sealed class FolderCheckTests : PhpTest
     [Theory]
     [InlineData("Require all denied", false)]
     [InlineData("RewriteRule . /index.php [L]", false)]
-    [InlineData("Require ip 192.0.2.1", true)]
-    [InlineData("Order deny,allow\nDeny from all\nAllow from 192.0.2.1", true)]
+    [InlineData("Require ip 192.0.2.1", false)]
+    [InlineData("Order deny,allow\nDeny from all\nAllow from 192.0.2.1", false)]
+    [InlineData("Order deny,allow\nDeny from all\nAllow from example.com", true)]
+    [InlineData("RewriteEngine on\nRewriteRule ^config/ - [R=404,L]", false)]
     [InlineData("RewriteRule ^config/ - [R=404,L]", true)]
-    [InlineData("RedirectMatch 404 /\\.git", false)]
-    [InlineData("RedirectMatch 404 \\.sql$", true)]
-    [InlineData("RedirectMatch 404 /\\.git|/config", true)]
-    [InlineData("<FilesMatch \"^(?!index)\">\nRequire all denied\n</FilesMatch>", true)]
+    [InlineData("RewriteEngine on\nRewriteCond %{HTTP_REFERER} !a\nRewriteRule ^config/ - [F]", true)]
+    [InlineData("RewriteEngine on\nRewriteCond %{HTTP_COOKIE} a\nRewriteRule ^ - [L]\nRewriteRule ^config/ - [F]", true)]
+    [InlineData("RedirectMatch 404 /\\.git|/config", false)]
+    [InlineData("<FilesMatch \"^(?!index)\">\nRequire all denied\n</FilesMatch>", false)]
+    [InlineData("<LimitExcept GET>\nRequire all denied\n</LimitExcept>", true)]
+    [InlineData("<If \"%{HTTP_HOST} == 'a'\">\nRequire all denied\n</If>", true)]
+    [InlineData("SetEnvIf User-Agent bot bad\nDeny from env=bad", true)]
+    [InlineData("SetEnvIf Request_URI ^/a bad\nDeny from env=bad", false)]
+    [InlineData("<IfModule !mod_authz_core.c>\nDeny from all\n</IfModule>", true)]
     public void Refusal_that_a_php_site_cannot_follow_is_named(string rules, bool isNamed)
     {
         Write(rules, "data/.htaccess");
 
         Assert.Equal(isNamed, Check("").Exists(warning => warning.Contains($"do not apply: {Root}/data/.htaccess:")));
+    }
+
+    [Fact]
+    public void Folders_that_the_previous_release_left_open_are_named_before_an_upgrade()
+    {
+        Write("Require all denied", "plain/.htaccess");
+        Write("Require ip 192.0.2.1", "office/.htaccess");
+        Write("Require all denied # private", "comment/.htaccess");
+        Write("php_flag engine off", "images/.htaccess");
+        Write("RewriteEngine on\nRewriteCond %{HTTP_REFERER} !a\nRewriteRule ^a - [F]", "unapplied/.htaccess");
+
+        var note = Assert.Single(new ChangesSince013(TestConfig.Text(TextOf(Site()))).Describe(), text => text.Contains(".htaccess"));
+
+        Assert.Equal(["comment", "images", "office"], note.Split($"{Root}/")[1..].Select(name => name.TrimEnd(',', ' ')).Order());
+    }
+
+    [Theory]
+    [InlineData("", "\"/*.php\", \"/*\"")]
+    [InlineData("php-scripts = [index.php, \"/a\"]", "\"index.php\", \"/a\"")]
+    public void Script_in_a_folder_of_uploads_is_named_with_a_line_that_keeps_the_others(string keys, string others)
+    {
+        Write(PrintScript, "index.php", "a/uploads/tool.php");
+        Write("<?php // Silence is golden.", "a/uploads/index.php");
+
+        var warning = Assert.Single(Check(keys));
+
+        var line = $"php-scripts = [{others}, \"/a/uploads/tool.php\"]";
+        Assert.EndsWith($"write {line}", warning);
+        Assert.Empty(Check(line));
     }
 
     private List<string> Check(string keys) => [.. new FolderCheck(Read(Site(keys))).FindWarnings()];
