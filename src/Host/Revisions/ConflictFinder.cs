@@ -63,6 +63,7 @@ internal sealed class ConflictFinder(RevisionStore store)
         file = file with
         {
             IsResent = !file.IsChanged && comparison.IsSentBy(deployment!),
+            IsNewAndShorter = comparison.IsNewAndShorter(undone),
             Undone = new EntryReport(local, cluster).DescribeUndone(undone),
         };
         return file.Kind == FileKind.Passwords ? AddSalts(file, comparison.Passwords, undone) : file;

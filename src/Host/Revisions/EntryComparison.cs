@@ -5,7 +5,6 @@ namespace HaActors.Host.Revisions;
 internal sealed class EntryComparison(OriginalFile file, EntryFile local, EntryFile cluster, EntryFile? earlier, FileLog log)
 {
     private readonly List<string> _differences = [.. local.ListDifferences(cluster)];
-    private readonly bool _sharesKey = local.Keys.Any(cluster.Has);
 
     /// <summary>Only for a password file.</summary>
     public PasswordComparison Passwords => field ??= new(file, local, cluster, earlier, log);
@@ -32,6 +31,10 @@ internal sealed class EntryComparison(OriginalFile file, EntryFile local, EntryF
             .Any(cause => Overrides(deployment, cause));
     }
 
+    /// <summary>Whether the file is new, and in conflict only because it lacks some entries that have never changed.</summary>
+    public bool IsNewAndShorter(List<string> undone) => file.Seen.Length == 0 && log.IsComplete && local.Keys.Any(cluster.Has)
+        && undone.Count > 0 && undone.TrueForAll(key => !local.Has(key) && !HasChanged(key));
+
     private bool IsUndone(string key)
     {
         if (earlier is null && file.Seen.Length > 0)
@@ -41,9 +44,9 @@ internal sealed class EntryComparison(OriginalFile file, EntryFile local, EntryF
             return Passwords.IsUndone(key);
         if (HasChanged(isOnBothSides ? cluster.EntryOf(key) : key))
             return true;
-        // A new file that has nothing in common with the cluster's, as from htpasswd -c, is not meant to drop the other entries.
+        // A new file, as from htpasswd -c or from appending a line to a missing one, is not meant to drop the other entries.
         if (earlier is null)
-            return !log.IsComplete || !(local.Has(key) || _sharesKey);
+            return !log.IsComplete || !local.Has(key);
         return isOnBothSides ? !cluster.HasSame(key, earlier) : cluster.Has(key) != earlier.Has(key);
     }
 

@@ -50,6 +50,9 @@ internal sealed record OriginalFile(string Path, OriginalState State, string Dig
     /// <summary>See <see cref="EntryComparison.IsSentBy"/>.</summary>
     public bool IsResent { get; init; }
 
+    /// <summary>See <see cref="EntryComparison.IsNewAndShorter"/>.</summary>
+    public bool IsNewAndShorter { get; init; }
+
     /// <summary>See <see cref="EmptiedFiles"/>.</summary>
     public bool IsEmptied { get; init; }
 

@@ -31,8 +31,11 @@ internal sealed class PasswordComparison(OriginalFile file, EntryFile local, Ent
         '\n', NewChanges.Order(StringComparer.Ordinal).Select(user => $"{user}:{local.Has(user)}").Prepend("change"))));
 
     /// <summary>The users that this node has changed, and the cluster has not.</summary>
-    private List<string> NewChanges => field ??= OwnChanges.FindAll(
-        user => local.Has(user) ? !cluster.Has(user) || !HasChanged(cluster.EntryOf(user)) : cluster.Has(user));
+    private List<string> NewChanges => field ??= IsNew
+        ? [.. local.ListDifferences(cluster).Except(_users)]
+        : OwnChanges.FindAll(user => local.Has(user) ? !cluster.Has(user) || !HasChanged(cluster.EntryOf(user)) : cluster.Has(user));
+
+    private bool IsNew => earlier is null && file.Seen.Length == 0;
 
     private List<string> OwnChanges => field ??= earlier is null ? [] : [.. local.ListDifferences(earlier)];
 
@@ -45,7 +48,7 @@ internal sealed class PasswordComparison(OriginalFile file, EntryFile local, Ent
     public bool IsUndone(string user) => IsRevoked(user) || (!RepeatsChange && HasChanged(DoubtOf(local.EntryOf(user))));
 
     /// <summary>Whether a user prevents the change only until another node makes it too.</summary>
-    public bool AwaitsOtherNode(string user) => NewChanges.Count > 0 && local.Has(user) && cluster.Has(user) && !IsRevoked(user);
+    public bool AwaitsOtherNode(string user) => NewChanges.Count > 0 && cluster.Has(user) && (local.Has(user) ? !IsRevoked(user) : IsNew);
 
     /// <param name="isRecent">Whether a revision is younger than <see cref="MaxToolDelay"/>.</param>
     public SaltFindings FindSalts(Func<int, bool> isRecent)

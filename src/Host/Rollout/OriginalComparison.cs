@@ -21,14 +21,17 @@ internal sealed class OriginalComparison(Reloader reloader, RevisionFollower fol
 
         var head = follower.Store.History.Head;
         var changes = follower.Store.FindChangedFiles(running, deployment);
-        foreach (var file in await FindOnPeersAsync(changes.Conflicts.FindAll(file => file.IsChanged), file => file.Digest))
+        var changed = changes.Conflicts.FindAll(file => file.IsChanged);
+        var copies = await AskPeersAsync(changed, file => file.Digest);
+        foreach (var file in changed.Where(file => IsCurrentOnOne(file, copies) || (file.IsNewAndShorter && IsOnAll(file, copies))))
         {
             changes.Conflicts.Remove(file);
             changes.Edited.Add(file with { Salts = SaltFindings.None });
         }
 
         var salted = changes.Conflicts.FindAll(file => file.ChangeDigest is not null);
-        foreach (var file in await FindOnPeersAsync(salted, file => file.ChangeDigest!))
+        var sameChanges = await AskPeersAsync(salted, file => file.ChangeDigest!);
+        foreach (var file in salted.Where(file => IsCurrentOnOne(file, sameChanges)))
         {
             changes.Conflicts.Remove(file);
             changes.Edited.Add(file);
@@ -87,13 +90,19 @@ internal sealed class OriginalComparison(Reloader reloader, RevisionFollower fol
     private bool WasRewritten(OriginalFile file) => file.State == OriginalState.Stale
         || follower.Store.Versions.Logs.Of(file.Path).Changes is [.., { Cause: { Author: null, Deployed: null, IsRolledBack: false } }];
 
-    /// <summary>Returns the files for which a peer with the cluster's version as its base has the same digest.</summary>
-    private async Task<List<OriginalFile>> FindOnPeersAsync(List<OriginalFile> files, Func<OriginalFile, string> digestOf)
+    /// <summary>Whether a peer has the same digest, and the cluster's version as its base.</summary>
+    private static bool IsCurrentOnOne(OriginalFile file, Dictionary<string, bool>[] peers) =>
+        peers.Any(same => same.GetValueOrDefault(file.Path));
+
+    // No node needs to have had the cluster's version, as after haactors edit FILE.
+    private static bool IsOnAll(OriginalFile file, Dictionary<string, bool>[] peers) =>
+        peers.Length > 0 && peers.All(same => same.ContainsKey(file.Path));
+
+    private async Task<Dictionary<string, bool>[]> AskPeersAsync(List<OriginalFile> files, Func<OriginalFile, string> digestOf)
     {
         if (files.Count == 0)
             return [];
         var peers = network.Members.Where(member => member.Name != reloader.Current.Services.Node.Name);
-        var responses = await Task.WhenAll(peers.Select(peer => CompareAsync(peer, files.Select(file => (file.Path, digestOf(file))))));
-        return files.FindAll(file => responses.Any(same => same.GetValueOrDefault(file.Path)));
+        return await Task.WhenAll(peers.Select(peer => CompareAsync(peer, files.Select(file => (file.Path, digestOf(file))))));
     }
 }

@@ -63,11 +63,18 @@ public sealed class FileExampleTests
 
     [Theory]
     [InlineData("h2 reload 3", "1 2")]
-    [InlineData("h2 reload 1 3", "1 3")]
+    [InlineData("h2 reload 1 3", "1 2")]
+    [InlineData("h2 reload 1:7", "1 2")]
+    [InlineData("h2 apply 1 3", "1 2")]
+    [InlineData("h2 reload 1 2 3", "1 2 3")]
+    [InlineData("h1 write 1 3, h2 reload 1 3", "1 3")]
+    [InlineData("h1 write 1 3:7, h2 reload 1 3:8", "1 3:8")]
+    [InlineData("h2 edit 1 2 3, h1 write 1 3, h2 reload 1 3", "1 3")]
+    [InlineData("h2 edit 1 2 3, h1 write 1 2, h2 reload 1 2", "1 2 3")]
     [InlineData("h1 reload 1, h2 reload 1 2 3", "1")]
     [InlineData("h1 reload 1 2 3, h2 reload 1 2 4", "1 2 3")]
     [InlineData("h2 start 1", "1 2")]
-    public async Task File_without_a_base_needs_a_command_and_must_be_a_recent_copy(string steps, string expected)
+    public async Task File_without_a_base_needs_a_command_and_drops_an_entry_only_if_the_other_nodes_do(string steps, string expected)
     {
         using var walk = new FileWalk(AccessUse.Passwords);
         await walk.StartAsync(holders: 1);
