@@ -71,7 +71,7 @@ internal sealed class ConflictFinder(RevisionStore store)
 
     private OriginalFile AddSalts(OriginalFile file, PasswordComparison passwords, List<string> undone) => file with
     {
-        Salts = passwords.FindSalts(IsRecent),
+        Resalted = passwords.ListResalted(IsRecent),
         ChangeDigest = undone.Count > 0 && undone.TrueForAll(passwords.AwaitsOtherNode) ? passwords.ChangeDigest : null,
     };
 

@@ -94,13 +94,6 @@ internal sealed class FileChanges
         return names.Length > 0 ? $"replaces a later version than this node had: {names}" : null;
     }
 
-    /// <summary>Returns a note for each file with <see cref="SaltFindings.Assumed"/> users.</summary>
-    public static IEnumerable<string> DescribeAssumed(IEnumerable<OriginalFile> files) =>
-        from file in files
-        where file.Salts.Assumed.Count > 0
-        select $"note: another node has set the password of {NameList.Format(file.Salts.Assumed, MaxListed)} too. If that was another "
-            + $"password, run haactors config fetch {file.Path} there, or its next change restores it.";
-
     /// <summary>Returns the bundle with the present content of the given files.</summary>
     public static ConfigBundle Apply(ConfigBundle bundle, IEnumerable<OriginalFile> files) =>
         bundle.WithFiles(files.DistinctBy(file => file.Path).ToDictionary(file => file.Path, file => file.ReadForCluster()));

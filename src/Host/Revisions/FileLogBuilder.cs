@@ -69,9 +69,9 @@ internal sealed class FileLogBuilder(FileVersions versions, RevisionHistory hist
                     ? new ChangeCause(number, Deployed: null, IsRolledBack: false)
                     : new ChangeCause(number, deployed, command.IsRollback) { Author = command.Author };
                 var kind = kinds.GetValueOrDefault(path);
-                var salts = command.Files.FirstOrDefault(file => file.Path == path)?.Salts ?? SaltFindings.None;
+                var users = command.Files.FirstOrDefault(file => file.Path == path)?.Resalted ?? [];
                 log = kind.HasEntries()
-                    ? AppendEntries(log, new(kind, versions.FindContent(path, earlier) ?? []), new(kind, content ?? []), salts, cause)
+                    ? AppendEntries(log, new(kind, versions.FindContent(path, earlier) ?? []), new(kind, content ?? []), users, cause)
                     : log.Append([earlier, digest], cause, FileLog.MaxVersions);
             }
 
@@ -82,13 +82,13 @@ internal sealed class FileLogBuilder(FileVersions versions, RevisionHistory hist
         return next;
     }
 
-    private static FileLog AppendEntries(FileLog log, EntryFile before, EntryFile after, SaltFindings salts, ChangeCause cause)
+    private static FileLog AppendEntries(FileLog log, EntryFile before, EntryFile after, IReadOnlyList<string> resalted, ChangeCause cause)
     {
-        var equivalents = salts.Resalted.ToDictionary(before.EntryOf, after.EntryOf);
+        var equivalents = resalted.ToDictionary(before.EntryOf, after.EntryOf);
         var changed = before.Grants.ToHashSet();
         changed.SymmetricExceptWith(after.Grants);
         changed.ExceptWith(equivalents.Keys.Concat(equivalents.Values));
-        changed.UnionWith(salts.Doubted.Select(user => PasswordComparison.DoubtOf(before.EntryOf(user))));
+        changed.UnionWith(equivalents.Keys.Select(PasswordComparison.DoubtOf));
         return log.Rename(equivalents).Append(changed, cause, FileLog.MaxEntries);
     }
 

@@ -42,7 +42,8 @@ internal sealed record OriginalFile(string Path, OriginalState State, string Dig
     /// <summary>The later changes that the file would undo. See <see cref="EntryReport.DescribeUndone"/>.</summary>
     public string Undone { get; init; } = "";
 
-    public SaltFindings Salts { get; init; } = SaltFindings.None;
+    /// <summary>See <see cref="PasswordComparison.ListResalted"/>.</summary>
+    public IReadOnlyList<string> Resalted { get; init; } = [];
 
     /// <summary>See <see cref="PasswordComparison.ChangeDigest"/>. Null if the same change on another node would not help.</summary>
     public string? ChangeDigest { get; init; }

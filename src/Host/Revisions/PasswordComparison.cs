@@ -2,19 +2,10 @@ using System.Text;
 
 namespace HaActors.Host.Revisions;
 
-/// <summary>The results of <see cref="PasswordComparison"/> that matter when the file is published.</summary>
-/// <param name="Resalted">The users whose replaced hash is not revoked, so that another node's file may bring it back.</param>
-/// <param name="Doubted">Those of them for whom that needs a further change on both nodes.</param>
-/// <param name="Assumed">Those of them whose two hashes count as one password from now on, although the file is partly a copy.</param>
-internal sealed record SaltFindings(IReadOnlyList<string> Resalted, IReadOnlyList<string> Doubted, IReadOnlyList<string> Assumed)
-{
-    public static readonly SaltFindings None = new([], [], []);
-}
-
 /// <summary>
 /// Tells another salt from another password. Two hashes do not show it, so the evidence is how they came about: a tool makes each change on
-/// every node, and soon. Two nodes that set a user's hash independently leave the first one <em>in doubt</em>, unless the file shows such a
-/// tool already. It may return only with a change that both nodes make. Pure.
+/// every node, and soon. Two nodes that set a user's hash independently leave the first one <em>in doubt</em>. It may return only with a
+/// change that both nodes make. Pure.
 /// </summary>
 /// <param name="earlier">See <see cref="EntryComparison"/>.</param>
 internal sealed class PasswordComparison(OriginalFile file, EntryFile local, EntryFile cluster, EntryFile? earlier, FileLog log)
@@ -50,18 +41,18 @@ internal sealed class PasswordComparison(OriginalFile file, EntryFile local, Ent
     /// <summary>Whether a user prevents the change only until another node makes it too.</summary>
     public bool AwaitsOtherNode(string user) => NewChanges.Count > 0 && cluster.Has(user) && (local.Has(user) ? !IsRevoked(user) : IsNew);
 
+    /// <summary>Returns the users whose replaced hash is in doubt, instead of revoked.</summary>
     /// <param name="isRecent">Whether a revision is younger than <see cref="MaxToolDelay"/>.</param>
-    public SaltFindings FindSalts(Func<int, bool> isRecent)
+    public List<string> ListResalted(Func<int, bool> isRecent)
     {
         // Copies of one file share the hashes of the users that nobody has changed.
         var sharesNoHash = _users.Count > 1 && !local.Keys.Any(user => local.HasSame(user, cluster));
         if (earlier is null)
-            return sharesNoHash ? new SaltFindings(_users, [], []) : SaltFindings.None;
+            return sharesNoHash ? _users : [];
 
         var known = _users.FindAll(user => local.HasSame(user, earlier) && !IsRevoked(user));
         var parallel = _users.FindAll(user => IsSetOnBothSides(user) && (sharesNoHash || isRecent(CauseOf(user)!.Revision)));
-        var confirmed = parallel.FindAll(user => RepeatsChange && (sharesNoHash || known.Count > 0 || !earlier.Has(user)));
-        return new SaltFindings([.. known, .. parallel], [.. parallel.Except(confirmed)], sharesNoHash ? [] : confirmed);
+        return [.. known, .. parallel];
     }
 
     /// <summary>The user with the scheme and the salt. bcrypt has no separator after its salt.</summary>

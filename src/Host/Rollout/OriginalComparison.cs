@@ -26,7 +26,7 @@ internal sealed class OriginalComparison(Reloader reloader, RevisionFollower fol
         foreach (var file in changed.Where(file => IsCurrentOnOne(file, copies) || (file.IsNewAndShorter && IsOnAll(file, copies))))
         {
             changes.Conflicts.Remove(file);
-            changes.Edited.Add(file with { Salts = SaltFindings.None });
+            changes.Edited.Add(file with { Resalted = [] });
         }
 
         var salted = changes.Conflicts.FindAll(file => file.ChangeDigest is not null);

@@ -41,11 +41,7 @@ internal sealed class RolloutSteps(Reloader reloader, RolloutAgent agent, IRollo
         {
             var result = await RollOutAsync(change with { Bundle = id });
             if (result.Changed == true)
-            {
                 await agent.RecordOriginalsAsync(change.Supplied);
-                result = AddWarnings(result, FileChanges.DescribeAssumed(change.Taken));
-            }
-
             return result.Ok && change.Replaced is { } replaced ? AddWarnings(result, $"Warning: the change {replaced}.") : result;
         }
         finally

@@ -18,9 +18,9 @@ public sealed class PasswordComparisonTests
         var log = new FileLog(IsComplete: true, []).Append([.. cluster.Grants], new(2, null, IsRolledBack: false), FileLog.MaxEntries);
         var file = new OriginalFile("users", OriginalState.Diverged, "new", "old") { SeenAt = 1 };
 
-        var salts = new PasswordComparison(file, Parse($"carol:{own}"), cluster, Parse(""), log).FindSalts(_ => true);
+        var users = new PasswordComparison(file, Parse($"carol:{own}"), cluster, Parse(""), log).ListResalted(_ => true);
 
-        Assert.Equal(isResalted, salts.Resalted.Contains("carol"));
+        Assert.Equal(isResalted, users.Contains("carol"));
     }
 
     private static EntryFile Parse(string text) => new(FileKind.Passwords, Encoding.UTF8.GetBytes(text));

@@ -15,6 +15,12 @@ public sealed class FileExampleTests
     [InlineData(AccessUse.Passwords, "h1 reload 1 2:7, h2 reload 1 2:8, h2 write 1 2:8 4, h1 reload 1 2:7 3", "changes 2")]
     [InlineData(AccessUse.Passwords, "h1 reload 1 2:7, h1 write 1 2:7 3:1, h2 reload 1 2 3:2", "changes 2")]
     [InlineData(AccessUse.Passwords, "h1 reload 1 2:7, h1 wait, h2 reload 1 2:8, h2 reload 1 2:8 3, h1 reload 1 2:7 3", "changes 2")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1 2 3:7, h2 reload 1 2 3:8, h1 reload 1 2 3:7 4", "changes 3")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1:1 2:1, h2 reload 1:2 2:2, h1 reload 1:1 2:1 3", "changes 1, 2")]
+    [InlineData(
+        AccessUse.Passwords,
+        "h1 reload 1 2:7, h2 reload 1 2:8, h2 write 1 2:8 3, h1 reload 1 2:7 3, h2 reload, h1 reload 1 2:7 3 4",
+        "changes 2")]
     [InlineData(AccessUse.Passwords, "h1 reload 1, h1 restore, h1 reload 1 3", "drops 2")]
     [InlineData(AccessUse.Passwords, "h1 reload 1, h2 force 1 2 3", "restores 2")]
     [InlineData(AccessUse.Passwords, "h1 apply 1, h2 apply", "restores 2")]
@@ -43,13 +49,11 @@ public sealed class FileExampleTests
     [InlineData(AccessUse.Passwords, "h1 reload 1, h2 fetch, h2 reload 1 2", "1 2")]
     [InlineData(AccessUse.Passwords, "h1 reload 1 2 3, h1 write 1 4, h2 reload 1 4", "1 4")]
     [InlineData(AccessUse.Passwords, "h1 reload 1:3 2:3, h2 reload 1:4 2:4, h1 reload 1:5, h2 reload 1:6", "1:6")]
-    [InlineData(AccessUse.Passwords, "h1 reload 1 2 3:1, h2 reload 1 2 3:2, h1 reload 1 3:1 4:1, h2 reload 1 3:2 4:2", "1 3:2 4:2")]
     [InlineData(
-        AccessUse.Passwords,
-        "h1 reload 1:1 2:1, h2 reload 1:2 2:2, h1 reload 1:1 2:3, h2 reload 1:2 2:4, h1 reload 1:1 2:3 3:1",
-        "1:1 2:3 3:1")]
+        AccessUse.Passwords, "h1 reload 1 2 3:1, h2 reload 1 2 3:2, h2 write 1 3:2 4:2, h1 reload 1 3:1 4:1, h2 reload", "1 3:2 4:2")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1:1 2:1, h2 reload 1:2 2:2, h2 write 1:2 2:4, h1 reload 1:1 2:3, h2 reload", "1:2 2:4")]
     [InlineData(AccessUse.Passwords, "h1 reload 1 2:7, h2 reload 1 2:8, h2 write 1 2:8 3:2, h1 reload 1 2:7 3:1", "1 2:7 3:1")]
-    [InlineData(AccessUse.Passwords, "h1 reload 1 2:7, h2 reload 1 2:8, h2 reload 2:8, h1 reload 2:7, h2 reload 2:8 3", "2:8 3")]
+    [InlineData(AccessUse.Passwords, "h1 reload 1 2:7, h2 reload 1 2:8, h2 reload 2:8, h1 reload 2:7", "2:7")]
     [InlineData(AccessUse.Banned, "h1 reload 2 3, h2 reload 3 4, h1 reload 4 5, h2 reload 4 5 6", "4 5 6")]
     public async Task File_that_undoes_nothing_replaces_the_whole_version(AccessUse use, string steps, string expected)
     {
@@ -128,16 +132,6 @@ public sealed class FileExampleTests
         await walk.RunAsync("h1 start 1");
 
         Assert.Equal("1 2", walk.InEffect);
-    }
-
-    [Fact]
-    public async Task Two_hashes_that_count_as_one_password_are_named()
-    {
-        using var walk = await StartAsync(AccessUse.Passwords);
-
-        var result = await walk.RunAsync("h1 reload 1 2 3:7, h2 reload 1 2 3:8");
-
-        Assert.Contains("has set the password of 3 too", result.Warning);
     }
 
     [Theory]

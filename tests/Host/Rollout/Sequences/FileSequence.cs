@@ -4,8 +4,8 @@ using static HaActors.Host.Tests.Rollout.RolloutCluster;
 namespace HaActors.Host.Tests.Rollout.Sequences;
 
 /// <summary>
-/// Operators change one admitting file on three nodes at random and hours apart, and never resolve a refusal. The model knows what they
-/// wrote and when they consented, but nothing of bases or logs.
+/// Operators change one admitting file on three nodes at random, minutes or hours apart, and never resolve a refusal. The model knows what
+/// they wrote and when they consented, but nothing of bases or logs.
 /// </summary>
 internal sealed class FileSequence : IDisposable
 {
@@ -76,7 +76,8 @@ internal sealed class FileSequence : IDisposable
     /// <param name="change">Null for a random change or none.</param>
     private async Task RunStepAsync(Node node, string command, Func<ImmutableHashSet<Client>, ImmutableHashSet<Client>>? change = null)
     {
-        await _walk.RunAsync($"{node.Name} wait");
+        if (change is null || _random.Next(2) == 0)
+            await _walk.RunAsync($"{node.Name} wait");
         var before = Site.Admitted;
         var mayChange = command is not ("edit" or "fetch" or "rollback" or "restore" or "stop");
         var changesFile = change is not null || (mayChange && _random.Next(3) > 0);
