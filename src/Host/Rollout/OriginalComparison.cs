@@ -58,19 +58,12 @@ internal sealed class OriginalComparison(Reloader reloader, RevisionFollower fol
             .ToDictionary(file => file.Path, file => file.State is OriginalState.InSync or OriginalState.Changed);
     }
 
-    /// <summary>Names the outdated files, and those that a job has rewritten under release 0.12. May be empty.</summary>
+    /// <summary>Names the outdated files. May be empty.</summary>
     public string DescribeOutdated()
     {
         try
         {
-            if (reloader.Loaded.Overlay is null)
-                return "";
-            var changes = follower.Store.FindChangedFiles(reloader.Loaded);
-            var rewritten = changes.All.Where(file => file.Kind.HasEntries() && file.Digest.Length > 0 && WasRewritten(file));
-            var jobs = FileChanges.NamesOf(rewritten) is { Length: > 0 } names
-                ? $"A job that rewrites {names} on several nodes may need haactors config publish FILE instead of a reload."
-                : "";
-            return $"{changes.OutdatedMessage} {jobs}".Trim();
+            return reloader.Loaded.Overlay is null ? "" : follower.Store.FindChangedFiles(reloader.Loaded).OutdatedMessage ?? "";
         }
         catch (Exception e) when (RevisionException.IsExpected(e))
         {
@@ -86,9 +79,6 @@ internal sealed class OriginalComparison(Reloader reloader, RevisionFollower fol
             .Select(async peer => (peer.Name, (await network.SendAsync(peer, new RolloutRequest.ListOutdated())).Text)));
         return from each in peers.Append((Name: self, Text: DescribeOutdated())) where each.Text != "" select $"{each.Name}: {each.Text}";
     }
-
-    private bool WasRewritten(OriginalFile file) => file.State == OriginalState.Stale
-        || follower.Store.Versions.Logs.Of(file.Path).Changes is [.., { Cause: { Author: null, Deployed: null, IsRolledBack: false } }];
 
     /// <summary>Whether a peer has the same digest, and the cluster's version as its base.</summary>
     private static bool IsCurrentOnOne(OriginalFile file, Dictionary<string, bool>[] peers) =>

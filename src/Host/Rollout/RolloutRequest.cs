@@ -67,7 +67,7 @@ internal closed record RolloutRequest
     /// <param name="Endpoints">Those of all members.</param>
     public sealed record CompareVariables(Dictionary<string, string> Digests, string[] Endpoints) : RolloutRequest;
 
-    /// <summary>Requests <see cref="OriginalComparison.DescribeOutdated"/>. Release 0.12 returns an error.</summary>
+    /// <summary>Requests <see cref="OriginalComparison.DescribeOutdated"/>.</summary>
     public sealed record ListOutdated : RolloutRequest;
 
     /// <summary>Reserves the node for a rollout, downloads the bundle and validates it. Returns the differences.</summary>

@@ -71,12 +71,8 @@ internal sealed record SharedFileTarget(LocalNode Node, string Name, byte[] Orig
         if (HasOriginalContent(draft))
             return new Answer(CommandResult.NoChange.Text, Final: true, AnswerKind.Output) { IsUnchanged = true };
         string[] guards = ["-base", ConfigBundle.IdOf(Original), "-allow-minority", YesOrNo(Consent.AllowsMinority)];
-        string[] command = ["config", "publish", "-file", Name, "-draft", draft, .. guards, .. switches];
-        var result = await Node.RunWithDraftAsync(Output, draft, command);
-        // Release 0.12 lacks the switch, and runs until the upgrade.
-        var needsConsent = $"{result.Text}{result.Warning}".Contains("--allow-removal", StringComparison.Ordinal);
-        return needsConsent && Consent.AllowsRemoval
-            ? await Node.RunWithDraftAsync(Output, draft, [.. command, "-allow-removal", "yes"])
-            : result;
+        string[] consent = ["-allow-removal", YesOrNo(Consent.AllowsRemoval)];
+        string[] command = ["config", "publish", "-file", Name, "-draft", draft, .. guards, .. consent, .. switches];
+        return await Node.RunWithDraftAsync(Output, draft, command);
     }
 }
