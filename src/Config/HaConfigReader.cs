@@ -228,7 +228,24 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         return result with { Warnings = [.. result.Warnings, .. emptyIncludes, .. overrides] };
     }
 
+    // The sites are known only after the certificates have been chosen. A renamed site releases the one that was kept for its old name.
     private ConfigResult Read(ConfigDocument own, ConfigOverlay? overlay, IEnumerable<ConfigError> repeated, int revision)
+    {
+        var inUse = _earlier?.Certificates ?? CertificatesInUse;
+        var result = Read(own, overlay, repeated, revision, inUse);
+        if (inUse is not { Count: > 0 } || result.Settings is not { Services: var services })
+            return result;
+        var released = TlsCertificate.ListFileBased(services)
+            .Where(each => ReferenceEquals(each.Pem, inUse.GetValueOrDefault(each.ChainFile)?.Pem))
+            .Where(each => CertificateFiles.HasReplacement(each, services)).Select(each => each.ChainFile).ToList();
+        return released.Count == 0
+            ? result
+            : Read(own, overlay, repeated, revision, inUse.ExceptBy(released, each => each.Key).ToDictionary());
+    }
+
+    private ConfigResult Read(
+        ConfigDocument own, ConfigOverlay? overlay, IEnumerable<ConfigError> repeated, int revision,
+        IReadOnlyDictionary<string, TlsCertificate>? inUse)
     {
         using var lists = new ListScope();
         overlay = overlay is not null && ApplyReader.IsEnabledIn(own.Root) ? overlay : null;
@@ -241,7 +258,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             Folder = own.Folder,
             Copies = overlay?.Files.ToLookup(file => file.Copy),
             IsWithheld = overlay?.IsWithheld,
-            CertificatesInUse = _earlier?.Certificates ?? CertificatesInUse,
+            CertificatesInUse = inUse,
             IsOffline = IsOffline,
             OmitsUnusablePages = OmitsUnusablePages,
         };

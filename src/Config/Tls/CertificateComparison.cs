@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using HaActors.Net.Common;
+using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 
 namespace HaActors.Config.Tls;
@@ -10,8 +11,9 @@ internal static class CertificateComparison
 {
     /// <summary>Returns a message if a certificate is plainly worse than the one in use, otherwise null.</summary>
     /// <param name="now">UTC.</param>
-    public static string? FindRejection(TlsCertificate next, TlsCertificate current, DateTime now) =>
-        FindDefect(next, current, now) is { } defect
+    /// <param name="settings">The configuration that would use it. Null if its sites are not known yet.</param>
+    public static string? FindRejection(TlsCertificate next, TlsCertificate current, DateTime now, NodeConfiguration? settings) =>
+        FindDefect(next, current, now, settings) is { } defect
             ? $"The changed certificate {next.ChainFile} {defect}. The previous one stays in use. "
                 + $"To use it anyway, run haactors config publish {next.ChainFile}"
             : null;
@@ -26,19 +28,36 @@ internal static class CertificateComparison
 
     /// <summary>Whether a certificate may replace a cluster's without a command.</summary>
     public static bool IsSafeReplacement(TlsCertificate next, TlsCertificate current, DateTime now) =>
-        (FindInvalidity(next, now) ?? FindDefect(next, current, now)) is null && HasAcceptedRoot(next, current);
+        (FindInvalidity(next, now) ?? FindDefect(next, current, now, settings: null)) is null && HasAcceptedRoot(next, current);
 
     public static bool IsRenewal(TlsCertificate next, TlsCertificate current, DateTime now) =>
         next.Renews(current) && IsSafeReplacement(next, current, now);
 
-    private static string? FindDefect(TlsCertificate next, TlsCertificate current, DateTime now)
+    /// <summary>Returns the host names that the sites expect in a certificate's file.</summary>
+    private static IEnumerable<string> ListSiteNames(NodeConfiguration settings, string file) =>
+        from frontend in settings.Frontends
+        where frontend is { Tls: not null, Http: not null }
+        from name in frontend.Http!.Sites.SelectMany(site => site.HostNames)
+        let own = frontend.Tls!.OwnCertificates.GetValueOrDefault(name, []).Select(index => frontend.Tls.Certificates[index])
+        where own.Any(each => (each.Origin ?? each).ChainFile == file)
+        select name;
+
+    /// <summary>Whether the sites that use the file have moved from the names of one certificate to those of the other.</summary>
+    private static bool FollowsSites(TlsCertificate next, TlsCertificate current, NodeConfiguration? settings)
+    {
+        List<string> names = settings is null ? [] : [.. ListSiteNames(settings, current.ChainFile)];
+        return names.Exists(name => Covers(next, name)) && !names.Exists(name => Covers(current, name));
+    }
+
+    private static string? FindDefect(TlsCertificate next, TlsCertificate current, DateTime now, NodeConfiguration? settings)
     {
         // Either there is nothing to protect, or the clock is wrong.
         if (now < current.NotBefore || now > current.NotAfter)
             return null;
         if (FindInvalidity(next, now) is { } invalidity)
             return invalidity;
-        if (!current.Names.IsEmpty && !current.Names.Any(name => Covers(next, name)) && !next.Names.Any(name => Covers(current, name)))
+        var sharesName = current.Names.Any(name => Covers(next, name)) || next.Names.Any(name => Covers(current, name));
+        if (!current.Names.IsEmpty && !sharesName && !FollowsSites(next, current, settings))
             return $"is not valid for {current.Names[0]}";
         if (ChainOf(next) is [var leaf] && ChainOf(current).Any(each => each.Subject == leaf.Issuer && each.Subject != each.Issuer))
             return "lacks its intermediate certificate";

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
 using HaActors.Net.Certificates;
+using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using HaActors.Proxy.Tls;
 
@@ -127,9 +128,14 @@ internal static class CertificateFiles
             ? found
             : null;
 
+    /// <summary>Whether a certificate's files have changed to one that a configuration may use instead.</summary>
+    public static bool HasReplacement(TlsCertificate current, NodeConfiguration settings) =>
+        !IsCurrent(current) && Reload(current, out _) is { } changed
+        && CertificateComparison.FindRejection(changed, current, DateTime.UtcNow, settings) is null;
+
     private static TlsCertificate KeepIfRejected(ConfigReadContext reading, TlsCertificate loaded) =>
         reading.CertificatesInUse?.GetValueOrDefault(loaded.ChainFile) is { } current && current.Fingerprint != loaded.Fingerprint
-        && CertificateComparison.FindRejection(loaded, current, DateTime.UtcNow) is not null
+        && CertificateComparison.FindRejection(loaded, current, DateTime.UtcNow, settings: null) is not null
             ? current
             : loaded;
 

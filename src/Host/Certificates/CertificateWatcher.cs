@@ -119,7 +119,7 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
 
         // The page's file is not a part of the configuration, so no command could overrule a refusal.
         var isOnlyForPage = ReferenceEquals(watched.Configured, _settings!.PageCertificate);
-        if (!isOnlyForPage && CertificateComparison.FindRejection(loaded, watched.Current, now) is { } rejection)
+        if (!isOnlyForPage && CertificateComparison.FindRejection(loaded, watched.Current, now, _settings) is { } rejection)
         {
             watched.LoadAt = now < loaded.NotBefore ? loaded.NotBefore : watched.Current.NotAfter;
             Report(file, rejection);

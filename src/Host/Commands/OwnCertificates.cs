@@ -14,14 +14,16 @@ internal sealed class OwnCertificates(NodeConfiguration settings, LiveCertificat
         .DistinctBy(each => each.ChainFile).Select(each => live?.Resolve(each) ?? each);
 
     /// <summary>Returns a message for each changed file that clients would refuse.</summary>
-    public IEnumerable<(string File, string Message)> ListRejected() =>
+    /// <param name="next">The configuration that would use them. Null for the active one.</param>
+    public IEnumerable<(string File, string Message)> ListRejected(NodeConfiguration? next = null) =>
         from current in InUse
         where !CertificateFiles.IsCurrent(current)
-        let message = FindRejection(current)
+        let message = FindRejection(current, next ?? settings)
         where message is not null
         select (current.ChainFile, message);
 
-    private static string? FindRejection(TlsCertificate current) => CertificateFiles.Reload(current, out _) is { } changed
-        ? CertificateComparison.FindRejection(changed, current, DateTime.UtcNow)
-        : null;
+    private static string? FindRejection(TlsCertificate current, NodeConfiguration next) =>
+        CertificateFiles.Reload(current, out _) is { } changed
+            ? CertificateComparison.FindRejection(changed, current, DateTime.UtcNow, next)
+            : null;
 }

@@ -6,6 +6,7 @@ using HaActors.Config.Syntax;
 using HaActors.Config.Tls;
 using HaActors.Net.Certificates;
 using HaActors.Net.Files;
+using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Native;
 
@@ -38,7 +39,8 @@ internal sealed class AcceptedFiles(string? stateFolder)
             return null;
 
         var certificates = TlsCertificate.ListFileBased(read.Settings.Services).Where(each => each.Origin is null)
-            .DistinctBy(each => each.ChainFile).Select(FindEarlier).OfType<TlsCertificate>().ToDictionary(each => each.ChainFile);
+            .DistinctBy(each => each.ChainFile).Select(each => FindEarlier(each, read.Settings.Services))
+            .OfType<TlsCertificate>().ToDictionary(each => each.ChainFile);
         var empty = read.EntryCounts.Where(file => file.Value == 0 && File.Exists(CopyOf(file.Key))).Select(file => file.Key).ToList();
         var kinds = empty.Count > 0 ? FileKinds.Of(read) : [];
         var emptied = empty.FindAll(file => IsKept(kinds.GetValueOrDefault(file)));
@@ -94,7 +96,7 @@ internal sealed class AcceptedFiles(string? stateFolder)
         }
     }
 
-    private TlsCertificate? FindEarlier(TlsCertificate found)
+    private TlsCertificate? FindEarlier(TlsCertificate found, NodeConfiguration settings)
     {
         TlsCertificate? earlier = null;
         Try(() =>
@@ -103,7 +105,7 @@ internal sealed class AcceptedFiles(string? stateFolder)
             if (text.Split(KeyLine) is [var chain, var key] && new PemPair(chain, key) is var pem && pem != found.Pem)
                 earlier = CertificateFactory.Parse(pem, found.ChainFile, found.KeyFile);
         });
-        return earlier is not null && CertificateComparison.FindRejection(found, earlier, DateTime.UtcNow) is not null ? earlier : null;
+        return earlier is null || CertificateComparison.FindRejection(found, earlier, DateTime.UtcNow, settings) is null ? null : earlier;
     }
 
     /// <param name="uses">The names of the files to replace, by the path of the value.</param>

@@ -1,6 +1,7 @@
 using HaActors.Config;
 using HaActors.Config.Syntax;
 using HaActors.Config.Tls;
+using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 
 namespace HaActors.Host.Revisions;
@@ -41,7 +42,7 @@ internal sealed class FileChangeFinder(RevisionStore store)
             var certificates = TlsCertificate.ListFileBased(services).Select(each => each.Origin).OfType<TlsCertificate>()
                 .DistinctBy(copy => copy.ChainFile).ToList();
             foreach (var copy in certificates.Where(copy => files.ContainsKey(copy.ChainFile)))
-                AddCertificate(changes, copy, [.. PathsOf(copy).Where(files.ContainsKey).Select(path => files[path])]);
+                AddCertificate(changes, copy, [.. PathsOf(copy).Where(files.ContainsKey).Select(path => files[path])], services);
 
             // This node's file for a key in its ha.node.local-keys is not meant for the others.
             var inUse = running.Files.Select(file => file.File).ToHashSet();
@@ -130,7 +131,7 @@ internal sealed class FileChangeFinder(RevisionStore store)
     }
 
     /// <param name="pair">The chain and, if it is a separate file, the key.</param>
-    private void AddCertificate(FileChanges changes, TlsCertificate copy, List<OriginalFile> pair)
+    private void AddCertificate(FileChanges changes, TlsCertificate copy, List<OriginalFile> pair, NodeConfiguration settings)
     {
         if (pair.TrueForAll(file => file.State == OriginalState.InSync) || pair.Exists(changes.Withheld.Contains))
             return;
@@ -154,7 +155,7 @@ internal sealed class FileChangeFinder(RevisionStore store)
             Refuse(changes, copy.ChainFile, reason);
         else if (CertificateComparison.FindInvalidity(found, now) is { } invalidity)
             Refuse(changes, copy.ChainFile, $"{copy.ChainFile} {invalidity}", $" To use it anyway, run {Publish} {copy.ChainFile}");
-        else if (CertificateComparison.FindRejection(found, copy, now) is { } rejection)
+        else if (CertificateComparison.FindRejection(found, copy, now, settings) is { } rejection)
             changes.Rejected[pair[0] with { KeyFile = copy.KeyFile }] = rejection;
         else if (!wasReplaced && found.NotBefore >= copy.NotBefore && CertificateComparison.IsSafeReplacement(found, copy, now))
             changes.Renewed.AddRange(pair);

@@ -1,8 +1,11 @@
 using HaActors.Config;
 using HaActors.Config.Routing;
 using HaActors.Config.Syntax;
+using HaActors.Config.Tls;
 using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
+using HaActors.Net.Model;
+using HaActors.Net.Model.Tls;
 using static HaActors.Host.Rollout.RolloutText;
 
 namespace HaActors.Host.Rollout;
@@ -30,6 +33,7 @@ internal sealed class TextApplier(Reloader reloader, RolloutAgent agent, Rollout
         var deployment = new Deployment(export?.Number) { Published = options.Published };
         var changes = await agent.Originals.FindChangesAsync(reloader.Loaded, isEdit ? null : deployment);
         var current = ReadHead()?.ListFiles() ?? [];
+        var rejected = changes.Rejected.Keys.ToList();
         if (isEdit)
             changes = LeaveOutChangedFiles(changes, current, options);
         var reader = isEdit ? reloader.CreateReader().WithUndecided() : reloader.CreateReader();
@@ -44,7 +48,13 @@ internal sealed class TextApplier(Reloader reloader, RolloutAgent agent, Rollout
         }
 
         RevisionException.ThrowIfAny(changes.ListRefusalsFor(built));
-        RefuseRejectedCertificates(built, deployment);
+        if (rejected.Count > 0 || reloader.OwnCertificates.ListRejected().Any())
+        {
+            var next = await agent.WithoutPruningAsync(() => ReadSettings(built));
+            RefuseRejectedCertificates(built, deployment, next);
+            AcceptCertificates(changes, rejected, next ?? reloader.Current.Services);
+        }
+
         var files = new AppliedFiles(Store.Versions, current, deployment, isForced: options.AllowsRemoval);
         var bundle = files.Choose(built, changes);
         // A script that applies the same values again changes nothing, even if a generated comment differs.
@@ -113,12 +123,28 @@ internal sealed class TextApplier(Reloader reloader, RolloutAgent agent, Rollout
         return added;
     }
 
+    /// <summary>A certificate that the active configuration rejects may be right for a site that the text renames.</summary>
+    private void AcceptCertificates(FileChanges changes, List<OriginalFile> rejected, NodeConfiguration next)
+    {
+        var copies = TlsCertificate.ListFileBased(reloader.Current.Services).Select(each => each.Origin).OfType<TlsCertificate>()
+            .ToLookup(copy => copy.ChainFile);
+        foreach (var file in rejected.Where(file => copies[file.Path].Any(copy => CertificateFiles.HasReplacement(copy, next))))
+        {
+            changes.Rejected.Remove(file);
+            changes.Edited.Add(file);
+        }
+    }
+
+    /// <summary>Returns null if the bundle is not valid on this node.</summary>
+    private NodeConfiguration? ReadSettings(ConfigBundle bundle) => reloader.CreateReader().WithUndecided()
+        .ReadDocument(reloader.Loaded.Own!, Store.Unpack("", bundle), revision: 1).Settings?.Services;
+
     /// <summary>The first revision copies the files, and not the earlier certificates that the node has kept in use.</summary>
-    private void RefuseRejectedCertificates(ConfigBundle bundle, Deployment deployment)
+    private void RefuseRejectedCertificates(ConfigBundle bundle, Deployment deployment, NodeConfiguration? next)
     {
         var named = bundle.ListFiles();
         RevisionException.ThrowIfAny(
-            from rejected in reloader.OwnCertificates.ListRejected()
+            from rejected in reloader.OwnCertificates.ListRejected(next)
             where named.ContainsKey(rejected.File) && !deployment.Publishes(rejected.File)
             select rejected.Message);
     }
