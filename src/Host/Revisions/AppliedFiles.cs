@@ -58,6 +58,8 @@ internal sealed class AppliedFiles(FileVersions versions, Dictionary<string, byt
         var copies = bundle.FileSets.Values.SelectMany(set => set).ToLookup(file => file.Path, file => file.Content);
         foreach (var file in files.Where(file => copies[file.Path].Any(copy => ConfigBundle.IdOf(copy) != file.Digest)))
             Take(file);
+        foreach (var folder in PublishedFiles.ListUnmatched(bundle, deployment))
+            _warnings.Add($"note: --publish {folder}: the configuration names no shared file in this folder");
         Published.AddRange(PublishedFiles.Describe(files, changes, versions));
     }
 

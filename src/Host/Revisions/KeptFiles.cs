@@ -4,8 +4,8 @@ using HaActors.Config.Syntax;
 namespace HaActors.Host.Revisions;
 
 /// <summary>
-/// The copies of the latest revision that an exported text continues to use. Usually only one node has the originals, so an edit on any
-/// other node would otherwise fail, or bring back an older file.
+/// The copies of the latest revision that a text continues to use. Usually only one node has the originals, so a change on any other
+/// node would otherwise fail, or bring back an older file.
 /// </summary>
 internal sealed class KeptFiles
 {
@@ -15,17 +15,20 @@ internal sealed class KeptFiles
     private readonly List<(string Key, FileReference Reference)> _references = [];
 
     /// <param name="changed">The files of this node that replace their copies.</param>
-    public static KeptFiles Of(RevisionStore store, IEnumerable<OriginalFile> changed)
+    /// <param name="onlyMissing">True for a text that was not exported, which uses only the copies of what this machine lacks.</param>
+    public static KeptFiles Of(RevisionStore store, IEnumerable<OriginalFile> changed, bool onlyMissing = false)
     {
         var kept = new KeptFiles();
-        if (store.ReadBundle(store.History.Head.Bundle) is not { } head)
+        if (store.ReadBundle(store.History.Head.Bundle) is not { } head || !head.References.Values.Any(IsKept))
             return kept;
 
         var bundle = FileChanges.Apply(head, changed);
         foreach (var (set, folder) in store.UnpackFiles(bundle))
             kept._folders[set] = folder;
-        kept._references.AddRange(bundle.References.Select(each => (each.Key, each.Value)));
+        kept._references.AddRange(bundle.References.Where(each => IsKept(each.Value)).Select(each => (each.Key, each.Value)));
         return kept;
+
+        bool IsKept(FileReference reference) => !onlyMissing || reference.Names.Values.Any(IsMissing);
     }
 
     /// <summary>Replaces the names of the kept files with the paths of their copies.</summary>
@@ -48,6 +51,19 @@ internal sealed class KeptFiles
         .Where(each => each.Reference.IsNamedIn(value.Value) && LastKeyOf(each.Key) == LastKeyOf(value.Path))
         .OrderByDescending(each => each.Key == value.Path)
         .Select(each => each.Reference).FirstOrDefault();
+
+    /// <summary>An empty folder counts as missing. An unreadable file does not, because it may have been changed.</summary>
+    private static bool IsMissing(string path)
+    {
+        try
+        {
+            return File.GetAttributes(path).HasFlag(FileAttributes.Directory) && !Directory.EnumerateFileSystemEntries(path).Any();
+        }
+        catch (Exception e) when (RevisionException.IsExpected(e))
+        {
+            return e is FileNotFoundException or DirectoryNotFoundException;
+        }
+    }
 
     private static string LastKeyOf(string path) => path.Split('.')[^1].Split('[')[0];
 }

@@ -7,15 +7,15 @@ internal static class PublishedFiles
 {
     /// <summary>Returns the files with their content, except certificates and CRLs that the cluster has already.</summary>
     /// <param name="bundle">The new configuration.</param>
-    /// <exception cref="RevisionException">A path matches nothing, or a file is missing or unreadable.</exception>
+    /// <exception cref="RevisionException">A path other than a folder matches nothing, or a file is missing or unreadable.</exception>
     public static List<OriginalFile> Read(ConfigBundle bundle, Deployment deployment, FileChanges changes)
     {
         if (deployment.Published.Count == 0)
             return [];
         var named = bundle.ListFiles().Keys;
         RevisionException.ThrowIfAny(
-            from path in deployment.Published
-            where !named.Any(file => Deployment.Covers(path, file))
+            from path in ListUnmatched(bundle, deployment)
+            where !Directory.Exists(path)
             select $"--publish {path}: must be or contain a shared file that the configuration names: "
                 + NameList.Format(named.DefaultIfEmpty("none")));
         var kinds = FileKinds.Of(bundle);
@@ -23,6 +23,10 @@ internal static class PublishedFiles
         var paths = named.Where(deployment.Publishes).Except(certificates);
         return [.. paths.Select(path => ReadFile(path) with { Kind = kinds.GetValueOrDefault(path) })];
     }
+
+    /// <summary>Returns the paths that have no file of the configuration. A repository's folder may get its first one later.</summary>
+    public static IEnumerable<string> ListUnmatched(ConfigBundle bundle, Deployment deployment) =>
+        deployment.Published.Where(path => !bundle.ListFiles().Keys.Any(file => Deployment.Covers(path, file)));
 
     /// <summary>Returns each file that differs from the cluster's last version, with its differing entries.</summary>
     public static IEnumerable<string> Describe(IEnumerable<OriginalFile> files, FileChanges changes, FileVersions versions)

@@ -62,6 +62,30 @@ public sealed class ApplyPublishTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Folder_without_a_named_file_is_noted()
+    {
+        var result = await PublishAsync(Shared(3), Site.Folder);
+
+        Assert.True(result.Ok, result.Text);
+        Assert.Contains("names no shared file in this folder", result.Warning);
+    }
+
+    [Fact]
+    public async Task Node_that_lacks_a_file_applies_a_text_with_the_version_of_the_cluster()
+    {
+        var certificate = Site.WriteCertificate(days: 30, H1);
+        await _walk.RunAsync("h1 apply 1 2 3");
+        File.Delete($"{Site.Folder}-h2/access");
+        Site.WriteBlocked(H2, 9);
+
+        var result = await _walk.RunAsync("h2 apply");
+
+        Assert.True(result.Ok, result.Text);
+        Assert.Equal((certificate, "1 2 3", "10.0.0.9/32"), (Site.Certificate, _walk.InEffect, $"{H1.Services.Clients.Banned.Single()}"));
+        Assert.Contains("no such file", (await Site.ApplyAsync(H2, Site.TextOf(9).Replace("site.pem", "other.pem"))).Text);
+    }
+
+    [Fact]
     public async Task Later_certificate_and_revocation_list_stay()
     {
         using var ca = new TestCa();
