@@ -52,6 +52,10 @@ internal sealed record Revision(int Number, long Stamp, string Bundle, string No
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Origin { get; init; }
 
+    /// <summary>The number in the first line of that text, unless it was an edit. Release 0.13 drops it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? ExportedAt { get; init; }
+
     /// <summary>If the revision has changed only files or variables: the id of the one that last changed the text, or else null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TextId { get; init; }

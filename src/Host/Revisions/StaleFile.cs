@@ -16,21 +16,12 @@ internal sealed record StaleFile(string Description, bool IsCertain)
     /// <summary>How to continue without undoing anything.</summary>
     public string Advice { get; init; } = "Use haactors edit, or start from config export.";
 
-    /// <summary>Returns null if nothing would be undone.</summary>
+    /// <summary>Examines a text that was not exported. Returns null if nothing would be undone.</summary>
     /// <param name="next">The values of the text.</param>
-    /// <param name="origin">The <see cref="Revision.Origin"/> of the text.</param>
     /// <param name="running">The node's active configuration.</param>
-    public static StaleFile? Find(ConfigText text, ConfigObject next, string? origin, ConfigResult running, RevisionStore store)
+    public static StaleFile? Find(ConfigText text, ConfigObject next, ConfigResult running, RevisionStore store)
     {
         var file = text.FullPath.Length > 0 ? text.FullPath : "The text";
-        if (ExportedText.Find(text.Text) is { } exported)
-        {
-            var head = store.History.Revisions.LastOrDefault(each => each.TextId is null, store.History.Head);
-            return exported.IsCurrent(store.History, origin!)
-                ? null
-                : new StaleFile($"{file} is based on revision {exported.Number} and would undo {Describe(head)}.", IsCertain: true);
-        }
-
         if (running.Overlay is null || store.Baseline is not { } baseline)
             return null;
         if (running.Own!.Files.Contains(file))
@@ -45,6 +36,9 @@ internal sealed record StaleFile(string Description, bool IsCertain)
             baseline = IgnoredEdits.DigestsOf(last, LocalKeys.Of(running.Own.Root), store) ?? baseline;
         return FindUndone(next, baseline, running, store) is { } lost ? new StaleFile($"{file} undoes {lost}.", IsCertain: false) : null;
     }
+
+    public static string Describe(Revision revision) =>
+        $"cluster revision {revision.Number}, which {revision.Issuer} applied on {revision.Node}";
 
     private static string? FindUndone(ConfigObject next, Dictionary<string, string> baseline, ConfigResult running, RevisionStore store)
     {
@@ -67,9 +61,6 @@ internal sealed record StaleFile(string Description, bool IsCertain)
 
         return null;
     }
-
-    private static string Describe(Revision revision) =>
-        $"cluster revision {revision.Number}, which {revision.Issuer} applied on {revision.Node}";
 
     private static bool IsFromLocalFile(Revision revision, ConfigResult running) =>
         revision.Node == running.Settings!.Services.Node.Name && revision is { Origin: null, TextId: null };

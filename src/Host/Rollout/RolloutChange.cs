@@ -18,6 +18,9 @@ internal sealed record RolloutChange(RevisionHistory Base, RolloutOptions Option
     /// <inheritdoc cref="Revision.Origin"/>
     public string? Origin { get; init; }
 
+    /// <inheritdoc cref="Revision.ExportedAt"/>
+    public int? ExportedAt { get; init; }
+
     /// <summary>The files of this machine that the change publishes, unless the operator has named them.</summary>
     public IReadOnlyList<OriginalFile> Taken { get; init; } = [];
 

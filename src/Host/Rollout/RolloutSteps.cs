@@ -188,6 +188,7 @@ internal sealed class RolloutSteps(Reloader reloader, RolloutAgent agent, IRollo
         var draft = new Revision(0, time.GetUtcNow().ToUnixTimeMilliseconds(), change.Bundle, self.Name, options.Issuer, options.Comment)
         {
             Origin = change.Origin,
+            ExportedAt = change.ExportedAt,
             TextId = change.KeepsText ? history.Head.TextId ?? history.Head.Id : null,
             IsDeployment = change.KeepsText && !options.IsPublication,
         };

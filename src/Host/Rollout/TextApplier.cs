@@ -67,11 +67,12 @@ internal sealed class TextApplier(Reloader reloader, RolloutAgent agent, Rollout
             options.Progress(FormatList("Files", bundle.ListFiles().Keys));
 
         // With -if-revision, the operator has seen the latest revision.
-        var stale = options.IfRevision is null ? StaleFile.Find(text, root, origin, reloader.Loaded, Store) : null;
+        var stale = options.IfRevision is null ? await agent.WithoutPruningAsync(() => FindUndone(text, root, bundle, origin)) : null;
         var result = await coordinator.Steps.OfferAsync(bundle, new RolloutChange(history, options)
         {
             StaleFile = files.Refusal ?? stale,
             Origin = origin,
+            ExportedAt = isEdit ? null : export?.Number,
             KeepsText = ReadHead() is { } head && head.HasSameText(bundle),
             Supplied = Store.Versions.FindNewFiles(bundle),
             Taken = files.Taken,
@@ -136,9 +137,18 @@ internal sealed class TextApplier(Reloader reloader, RolloutAgent agent, Rollout
         }
     }
 
+    private StaleFile? FindUndone(ConfigText text, ConfigObject root, ConfigBundle bundle, string? origin)
+    {
+        var lost = new LostChanges(text, bundle, reloader.Loaded, Store, ReadSettings);
+        return ExportedText.Find(text.Text) is { } export
+            ? lost.FindSince(export, origin!)
+            : lost.FindEditedRefusal() ?? StaleFile.Find(text, root, reloader.Loaded, Store);
+    }
+
     /// <summary>Returns null if the bundle is not valid on this node.</summary>
-    private NodeConfiguration? ReadSettings(ConfigBundle bundle) => reloader.CreateReader().WithUndecided()
-        .ReadDocument(reloader.Loaded.Own!, Store.Unpack("", bundle), revision: 1).Settings?.Services;
+    /// <param name="bundle">Null for the node's own file.</param>
+    private NodeConfiguration? ReadSettings(ConfigBundle? bundle) => reloader.CreateReader().WithUndecided()
+        .ReadDocument(reloader.Loaded.Own!, bundle is null ? null : Store.Unpack("", bundle), revision: 1).Settings?.Services;
 
     /// <summary>The first revision copies the files, and not the earlier certificates that the node has kept in use.</summary>
     private void RefuseRejectedCertificates(ConfigBundle bundle, Deployment deployment, NodeConfiguration? next)
