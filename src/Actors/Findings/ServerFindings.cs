@@ -45,6 +45,12 @@ internal sealed class ServerFindings
         group check.Node by check.Detail into nodes
         select $"{nodes.Key.TrimEnd('.')} on {NameList.Format(nodes)}");
 
+    // The count tells the operator which share of the mail users is affected.
+    private static IEnumerable<string> CountDead(List<Member> uses) =>
+        from backend in uses.Select(each => each.Backend).Where(each => each is { PlacesUsers: true, Servers.Length: > 1 }).Take(1)
+        let dead = backend.Servers.Count(server => server.IsDead)
+        select $"{dead} of {backend.Servers.Length} servers of {backend.Title} {(dead == 1 ? "is" : "are")} down";
+
     private static string ExplainEmpty(BackendView backend)
     {
         var conditions = backend.Servers.Select(server => server.Condition).ToHashSet();
@@ -73,7 +79,7 @@ internal sealed class ServerFindings
         {
             About = SubjectKind.Server,
             Address = address,
-            Evidence = DescribeChecks(checks),
+            Evidence = string.Join("; ", CountDead(uses).Prepend(DescribeChecks(checks)).Where(part => part.Length > 0)),
             Effects = effects,
             Command = Command,
             Since = DisplayText.Format(checks.Select(check => check.Since).DefaultIfEmpty(uses[0].Server.Since).Min()),

@@ -126,6 +126,8 @@ internal sealed class MailboxActor : ReceiveActor, IWithTimers
         if (Agent is not { } agent)
             return;
         var problems = PlacementTexts.FindProblems(agent, _settings.Current.Node.Name);
+        if (_settings.Current.Mailboxes is { LacksHashDomain: true })
+            problems[PlacementTexts.ChoiceSubject] = PlacementTexts.MissingHashDomain;
         if (_settings.Current.Mailboxes?.RefusedChange is { } refusal)
             problems[PlacementTexts.ChoiceSubject] = refusal;
         UpdateProblems(problems);

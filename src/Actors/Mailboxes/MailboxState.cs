@@ -8,7 +8,7 @@ namespace HaActors.Actors.Mailboxes;
 /// <param name="store">Null if nothing is stored.</param>
 public sealed class MailboxState(StoredMailboxes stored, IStateStore<StoredMailboxes>? store)
 {
-    private byte[]? _mapDomains;
+    private MailboxSettings? _settings;
 
     /// <summary>Null before the first settings, and while no service has <c>balance = user</c>.</summary>
     internal PlacementAgent? Agent { get; private set; }
@@ -19,7 +19,7 @@ public sealed class MailboxState(StoredMailboxes stored, IStateStore<StoredMailb
     internal void Configure(NodeConfiguration settings, DateTimeOffset now)
     {
         IsConfigured = true;
-        _mapDomains = settings.Mailboxes?.MapDomains;
+        _settings = settings.Mailboxes;
         Agent = settings.Mailboxes is null ? null : Agent ?? new PlacementAgent(settings.Node.Name, stored);
         Agent?.Configure(settings.Mailboxes!.Rules, now.ToUnixTimeMilliseconds(), settings.Mailboxes.RulesWithDomain);
         Save();
@@ -28,7 +28,9 @@ public sealed class MailboxState(StoredMailboxes stored, IStateStore<StoredMailb
     /// <summary>Stores the agent's state if it has changed.</summary>
     internal void Save()
     {
-        var next = Agent is null ? StoredMailboxes.None : Agent.Stored with { MapDomains = _mapDomains };
+        var next = Agent is null
+            ? StoredMailboxes.None
+            : Agent.Stored with { MapDomains = _settings!.MapDomains, LacksMap = !_settings.HasMap };
         if (next != stored)
             _ = store?.SaveAsync(next);
         stored = next;

@@ -13,6 +13,9 @@ internal static class PlacementTexts
     /// <summary>The subject of a problem that awaits an operator's choice. Planned work causes the others for a moment.</summary>
     public const string ChoiceSubject = "choice";
 
+    public const string MissingHashDomain = "The map of mail users matches whole addresses, so a user's mail for another domain goes to "
+        + "another server. Once no node runs 0.13, write ha.mailboxes.hash-domain = off if Dovecot ignores the domain, or else on.";
+
     public static string Describe(MailboxPlacement placement) =>
         string.Join(", ", placement.Hosts.Select(host => $"{host.Name} {DescribeState(host)}")) + $"; settings of {placement.Rules.Node}";
 

@@ -47,6 +47,9 @@ public sealed record BackendView(string Name, string Title, ImmutableArray<Serve
     /// <summary>True if its check requires a database that takes writes.</summary>
     public bool NeedsPrimary { get; init; }
 
+    /// <summary>True with <c>balance = user</c>, where each server has its own share of the users.</summary>
+    public bool PlacesUsers { get; init; }
+
     /// <summary>True if it has no server for clients, and the operator has allowed that.</summary>
     public bool IsUnused => MayBeEmpty && IsEmpty;
 

@@ -72,4 +72,7 @@ public sealed record StoredMailboxes(RulesOffer? Offer, MailboxPlacement? Placem
 
     /// <summary>The <see cref="MailboxSettings.MapDomains"/> of the offer's rules. Release 0.12 has stored none.</summary>
     public byte[]? MapDomains { get; init; }
+
+    /// <summary>True if the node's configuration names no map file. Release 0.13 has stored false.</summary>
+    public bool LacksMap { get; init; }
 }

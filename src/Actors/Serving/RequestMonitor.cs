@@ -80,7 +80,7 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
         Probe(map, health, now);
         var failing = ListBackends(map, (status, isMonitored) => isMonitored ? null : status.Outage);
         // Without a default backend, a frontend refuses every unknown name by design.
-        foreach (var frontend in settings.Frontends.Where(frontend => _backends.ContainsKey(frontend.Backend)))
+        foreach (var frontend in settings.Frontends.Where(each => _backends.ContainsKey(each.Backend) && !PlacesUsers(each.Backend)))
         {
             if (_frontends.GetValueOrDefault(frontend.Name) is { IsFailing: true } window && !frontend.ServedBackends().Any(IsEmpty))
             {
@@ -94,6 +94,10 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
 
         // A missing server or folder is a fault of its own, and its failures must not count once it has ended.
         bool IsEmpty(string backend) => health.GetValueOrDefault(backend)?.Failed == true || unreadable.Contains(backend);
+
+        // A refused mail user says nothing about the users of the other servers, so the checks decide.
+        bool PlacesUsers(string backend) =>
+            map.FindBackend(backend) is { Balance: BalanceAlgorithm.User } routed && routed.Servers.All(routed.IsChecked);
 
         // Beside a shared timeout, only the visitors can stop a rollout.
         bool FailsMonitor(string backend) => MonitorOf(map, backend) is { IsDown: true, SharesTimeout: false };

@@ -108,6 +108,7 @@ internal sealed class ServiceSurvey
             ServesClients = !NodesThatNeed(backend).Any(node => Fails(node, backend)),
             MayBeEmpty = settings.MayBeEmpty,
             NeedsPrimary = settings.Check?.Probe.Role?.NeedsWrites == true,
+            PlacesUsers = settings.Balance == BalanceAlgorithm.User,
             IsChecked = settings.Servers.All(settings.IsChecked),
             IsMonitored = monitor is not null,
             IsWorking = monitor is null ? Recoveries.Working.Contains(backend) : monitor.Downtime is null,

@@ -26,9 +26,16 @@ internal static partial class MailboxReader
         var hosts = new HostNames(backends.FirstOrDefault());
         var delivering = settings.Frontends.Where(IsLmtp).Select(frontend => frontend.Backend).ToList();
         var rules = ReadRules(section, hosts, isUsed: backends.Count > 0);
-        var hashesDomain = ReadHashDomain(section, rules);
-        var map = new UserMapReader(rules, hosts) { NeedsDomains = delivering.Count > 0 && hashesDomain == true };
-        if (section.GetScalar("map") is { Text.Length: > 0 } file)
+        var isLocal = rules.Storage == MailStorage.Local;
+        bool? chosen = section.Find("hash-domain") is null ? null : section.GetBool("hash-domain");
+        var hashesDomain = isLocal ? chosen ?? true : chosen;
+        var map = new UserMapReader(rules, hosts)
+        {
+            NeedsDomains = delivering.Count > 0 && hashesDomain == true,
+            NeedsOneHostPerName = isLocal && chosen == false,
+        };
+        var file = section.GetScalar("map") is { Text.Length: > 0 } written ? written : null;
+        if (file is not null)
             map.Read(section.Reading, file);
         var checkedBy = ReadCheckedBy(section, [.. backends.Select(backend => backend.Name).OrderBy(delivering.Contains)]);
         var delimiters = section.GetMatchingText("recipient-delimiter", Delimiters(), "must be punctuation marks other than @, or empty");
@@ -42,12 +49,17 @@ internal static partial class MailboxReader
         }
 
         section.Reading.Warnings.UnionWith(FindBypasses(settings, backends[0]));
+        var lacksChoice = isLocal && file is not null && chosen is null;
+        if (lacksChoice)
+            section.Reading.Warnings.Add(HashDomainChoice.Warning);
         return settings with
         {
             Mailboxes = new MailboxSettings(map.GetRules(hashesDomain != true), [.. backends.Select(backend => backend.Name)], checkedBy)
             {
                 RulesWithDomain = hashesDomain is null ? map.GetRules(ignoresDomain: false) : null,
                 MapDomains = map.ListDomains(),
+                HasMap = file is not null,
+                LacksHashDomain = lacksChoice,
             },
             Backends = [.. settings.Backends.Select(each => each.Balance == BalanceAlgorithm.User ? WithoutDiversions(each) : each)],
             Frontends = [.. settings.Frontends.Select(each => IsLmtp(each) ? WithDelimiters(each, delimiters) : each)],
@@ -58,17 +70,6 @@ internal static partial class MailboxReader
 
     private static FrontendSettings WithDelimiters(FrontendSettings frontend, string delimiters) =>
         frontend with { Login = frontend.Login! with { RecipientDelimiters = delimiters } };
-
-    /// <summary>Returns null if the operator has not chosen. With local storage, the domain always counts.</summary>
-    private static bool? ReadHashDomain(Section section, MailboxRules rules)
-    {
-        var written = section.Find("hash-domain");
-        if (rules.Storage == MailStorage.Shared)
-            return written is null ? null : section.GetBool("hash-domain");
-        if (written is not null)
-            section.Reading.Fail(written, "needs storage = shared; with local storage, only the map places users");
-        return true;
-    }
 
     private static IEnumerable<string> FindBypasses(NodeConfiguration settings, BackendSettings routed) =>
         from frontend in settings.Frontends

@@ -9,6 +9,8 @@ namespace HaActors.Config.Mailboxes;
 /// <summary>Reads the file of <c>ha.mailboxes.map</c>. Each line has a user or <c>@DOMAIN</c>, and a host or <c>hold</c>.</summary>
 internal sealed class UserMapReader(MailboxRules rules, HostNames hosts)
 {
+    public const string Path = "ha.mailboxes.map";
+
     // A wrong file must not produce one error per line.
     private const int MaxErrors = 10;
 
@@ -24,6 +26,9 @@ internal sealed class UserMapReader(MailboxRules rules, HostNames hosts)
     /// <summary>True if a line for a user without a domain would apply to logins, but never to the recipients of mail.</summary>
     public bool NeedsDomains { get; init; }
 
+    /// <summary>True if a name has one mailbox in all domains, on one server's own disk. All lines must then agree on that server.</summary>
+    public bool NeedsOneHostPerName { get; init; }
+
     public void Read(ConfigReadContext reading, ConfigScalar file)
     {
         if (!file.Text.StartsWith('/'))
@@ -34,11 +39,15 @@ internal sealed class UserMapReader(MailboxRules rules, HostNames hosts)
 
         reading.RecordList(file.Path, file.Text, FileEncodings.CommentAfterWords());
         var errors = 0;
-        foreach (var line in reading.ReadFile(file, name => InputFile.ReadLines(RejectOversized(name))) ?? [])
+        var lines = reading.ReadFile(file, name => InputFile.ReadLines(RejectOversized(name))) ?? [];
+        foreach (var line in lines)
         {
             if (TryAdd(line) is { } rule && ++errors <= MaxErrors)
                 reading.Fail(file.Path, line.Text, rule, $"{file.Text}:{line.Number}");
         }
+
+        if (errors == 0)
+            ReportUnmatchedLines(reading, file, lines);
 
         if (_entries.Count > UserMap.MaxEntries || _entries.Values.Except([MailboxRules.Hold]).Count() > MailboxRules.MaxHosts)
             reading.Fail(file, $"must have at most {UserMap.MaxEntries} entries and {MailboxRules.MaxHosts} hosts; use @DOMAIN");
@@ -50,15 +59,43 @@ internal sealed class UserMapReader(MailboxRules rules, HostNames hosts)
         : rules.WithMap(_entries);
 
     /// <inheritdoc cref="MailboxSettings.MapDomains"/>
-    public byte[]? ListDomains() => rules.Storage == MailStorage.Local
-        ? [.. _domains.OrderBy(entry => entry.Key).SelectMany(entry => BitConverter.GetBytes(entry.Value))]
-        : null;
+    public byte[]? ListDomains()
+    {
+        if (rules.Storage != MailStorage.Local)
+            return null;
+        var domains = _domains.AsEnumerable();
+        if (NeedsOneHostPerName)
+        {
+            domains = _domains.Keys.Select(key => KeyValuePair.Create(key, MailboxSettings.RepeatedEntry))
+                .Concat(_names.Keys.Select(key => KeyValuePair.Create(key, 0UL)));
+        }
+
+        return [.. domains.OrderBy(entry => entry.Key).SelectMany(entry => BitConverter.GetBytes(entry.Value))];
+    }
+
+    private static string[] SplitWords(FileLine line) =>
+        [.. line.Text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries).TakeWhile(word => word[0] != '#')];
+
+    private static string? FindNameFault(FileLine line) => SplitWords(line) is [var name, ..] ? MapNames.FindFault(name) : null;
+
+    // Release 0.13 accepted these lines, so a node that has run with them still starts.
+    private static void ReportUnmatchedLines(ConfigReadContext reading, ConfigScalar file, IEnumerable<FileLine> lines)
+    {
+        var unmatched = lines.Where(line => FindNameFault(line) is not null).Take(MaxErrors).ToList();
+        var original = reading.OriginalOf(file.Text);
+        var isCorrected = unmatched.Count > 0 && original != file.Text && File.Exists(original)
+            && !FilePreview.Any(original, line => FindNameFault(line) is not null);
+        foreach (var line in unmatched)
+        {
+            var error = new ConfigError(file.Path, line.Text, FindNameFault(line)!, $"{original}:{line.Number}");
+            reading.FailUndecided(error with { IsCorrectedHere = isCorrected });
+        }
+    }
 
     /// <summary>Returns the rule that the line breaks, or null.</summary>
     private string? TryAdd(FileLine line)
     {
-        var words = line.Text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries).TakeWhile(word => word[0] != '#').ToArray();
-        if (words is not [var user, var text] || user == "@")
+        if (SplitWords(line) is not [var user, var text] || user == "@")
             return "must be \"USER HOST\", \"@DOMAIN HOST\" or \"USER hold\"";
         if (!_hostsByText.TryGetValue(text, out var host))
             _hostsByText[text] = host = text == MailboxRules.Hold ? text : hosts.Find(text);
@@ -66,16 +103,23 @@ internal sealed class UserMapReader(MailboxRules rules, HostNames hosts)
             return $"its second word {hosts.Rule}";
         if (user.Contains('*') || (rules.MasterSeparator.Length > 0 && user.Contains(rules.MasterSeparator[0])))
             return "must name one user, without * or the master separator; for a whole domain, write @DOMAIN";
+        if (NeedsOneHostPerName && user[0] == '@')
+            return "must name one user, because with hash-domain = off a user has the same mailbox in all domains";
         var name = Encoding.UTF8.GetBytes(user);
         if (name.Length > UserName.MaxLength)
             return $"must have a name of at most {UserName.MaxLength} bytes";
 
         var key = UserName.Normalize(name, rules, stackalloc byte[UserName.MaxKeyLength]);
         if (NeedsDomains && UserName.DomainOf(key).IsEmpty)
-            return "must have a domain, because recipients of mail have one; add it, or set ha.mailboxes.default-domain";
+        {
+            return "must have a domain, because recipients of mail have one; add it, or set ha.mailboxes.default-domain "
+                + "or hash-domain = off";
+        }
 
         // The first line for a name counts for its other domains, unless another line holds that name.
         var ofName = UserMap.Hash(UserName.WithAnyDomain(key, stackalloc byte[UserName.MaxKeyLength]));
+        if (NeedsOneHostPerName && !_lineNumbers.TryAdd(ofName, line.Number) && _names[ofName] != host)
+            return $"must not contradict line {_lineNumbers[ofName]}, which names {_names[ofName]} for the same user{MergeAdvice}";
         if (user[0] != '@' && (host == MailboxRules.Hold || !_names.ContainsKey(ofName)))
             _names[ofName] = host;
         var hash = UserMap.Hash(key);

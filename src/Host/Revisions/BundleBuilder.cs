@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using HaActors.Config;
+using HaActors.Config.Mailboxes;
 using HaActors.Config.Routing;
 using HaActors.Config.Syntax;
 using HaActors.Config.Tls;
@@ -32,6 +33,8 @@ internal static class BundleBuilder
             .. RepeatedKeys.FindErrors(text), .. ReplacedRules.FindErrors(text, root!), .. read.Errors,
             .. FindOverriddenLocalKeys(written.Where(value => isLocal(value.Path)), read),
         ]);
+        if (HashDomainChoice.FindError(read, running.Settings?.Services.Mailboxes) is { } missing)
+            RevisionException.ThrowIfAny([missing]);
 
         var shared = ExportedText.WriteShared(root!, text);
         var variables = TextVariables.Read(ConfigLoader.FromText("", shared).WithVariables(text.Variables));

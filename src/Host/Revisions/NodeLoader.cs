@@ -55,7 +55,7 @@ internal sealed class NodeLoader(ConfigSource own, Func<string, RevisionStore?> 
         var name = members?.Self?.Node ?? members?.Name;
         reader = reader.WithUndecided().WithOverlays(FindOverlay).WithEnrollment(file => FindEnrollment(file, members?.Self), name);
         var key = new KeyRequirement(MemberFolder, members, StoredState.ReadAuthentication(MemberFolder)) { HasRunningPeers = HasPeers };
-        return key.ApplyTo(own.Read(reader, number), AcceptsOtherFile);
+        return StoredMailMap.RequireHashDomain(key.ApplyTo(own.Read(reader, number), AcceptsOtherFile), MemberFolder);
     }
 
     /// <summary>Returns a warning if the node has a revision, but runs its own file although that file does not ask for it.</summary>

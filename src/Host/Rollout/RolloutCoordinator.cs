@@ -1,5 +1,6 @@
 using System.Text.Unicode;
 using HaActors.Config;
+using HaActors.Config.Mailboxes;
 using HaActors.Config.Syntax;
 using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
@@ -56,7 +57,7 @@ internal sealed class RolloutCoordinator(
         RevisionHistory history, ConfigBundle bundle, string names, bool areOriginals, RolloutOptions options,
         params IReadOnlyList<OriginalFile> changed)
     {
-        await RefuseNewEncodingErrorsAsync(bundle);
+        await RefuseNewFileErrorsAsync(bundle);
         var result = await Steps.OfferAsync(bundle, new RolloutChange(history, options.ForPublication(names))
         {
             Origin = history.Head.Origin,
@@ -68,15 +69,18 @@ internal sealed class RolloutCoordinator(
     }
 
     // The nodes accept the undecided settings of a revision, so only the node that makes it can refuse a new one.
-    private async Task RefuseNewEncodingErrorsAsync(ConfigBundle bundle)
+    private async Task RefuseNewFileErrorsAsync(ConfigBundle bundle)
     {
         var running = reloader.Loaded;
-        if (running.Own is not { } own || bundle.ListFiles().Values.All(content => Utf8.IsValid(content) && !content.Contains((byte)0)))
+        var isText = bundle.ListFiles().Values.All(content => Utf8.IsValid(content) && !content.Contains((byte)0));
+        if (running.Own is not { } own || (isText && running.Settings?.Services.Mailboxes?.HasMap != true))
             return;
         var reader = reloader.CreateReader().WithUndecided();
         var read = await agent.WithoutPruningAsync(() => reader.ReadDocument(own, Store.Unpack("", bundle), revision: 1));
-        RevisionException.ThrowIfAny(read.Undecided.Where(
-            setting => setting.Rule.EndsWith(FileText.InvalidEncoding, StringComparison.Ordinal) && !running.HasUndecided(setting)));
+        RevisionException.ThrowIfAny(read.Undecided.Where(setting => IsInFile(setting) && !running.HasUndecided(setting)));
+
+        static bool IsInFile(ConfigError setting) =>
+            setting.Path == UserMapReader.Path || setting.Rule.EndsWith(FileText.InvalidEncoding, StringComparison.Ordinal);
     }
 
     /// <summary>Applies the configuration of an earlier revision as a new revision.</summary>

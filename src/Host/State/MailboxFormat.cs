@@ -19,7 +19,8 @@ internal sealed class MailboxFormat : StateFormat<StoredMailboxes>
         var file = value.Rules is { IgnoresDomain: true }
             ? new MailboxFile(Version, value.Offer, null, null) { ByName = new(value.Placement, rules) }
             : new MailboxFile(Version, value.Offer, value.Placement, rules);
-        return JsonSerializer.SerializeToUtf8Bytes(file with { MapDomains = value.MapDomains }, StateJson.Default.MailboxFile);
+        file = file with { MapDomains = value.MapDomains, LacksMap = value.LacksMap };
+        return JsonSerializer.SerializeToUtf8Bytes(file, StateJson.Default.MailboxFile);
     }
 
     public override StoredMailboxes Decode(byte[] bytes)
@@ -32,7 +33,7 @@ internal sealed class MailboxFormat : StateFormat<StoredMailboxes>
         if (placement is null)
             return new StoredMailboxes(file.Offer, null, null);
         return encoded is not null && RulesCodec.Digest(encoded) == placement.Rules.Digest && RulesCodec.Decode(encoded) is { } rules
-            ? new StoredMailboxes(file.Offer, placement, rules) { MapDomains = file.MapDomains }
+            ? new StoredMailboxes(file.Offer, placement, rules) { MapDomains = file.MapDomains, LacksMap = file.LacksMap }
             : throw new InvalidDataException("the rules are damaged");
     }
 
@@ -46,6 +47,9 @@ internal sealed record MailboxFile(int Version, RulesOffer? Offer, MailboxPlacem
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public byte[]? MapDomains { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LacksMap { get; init; }
 }
 
 internal sealed record StoredPlacement(MailboxPlacement? Placement, byte[]? Rules);

@@ -1,12 +1,25 @@
 using HaActors.Actors.Model;
 using HaActors.Config;
+using HaActors.Config.Mailboxes;
 using HaActors.Net.Mailboxes;
 
 namespace HaActors.Host.State;
 
-/// <summary>A start keeps the stored map of mail users if the file's <see cref="RemovedLines"/> need consent.</summary>
+/// <summary>Compares a node's own file with the placement of mail users that the node has stored.</summary>
 internal static class StoredMailMap
 {
+    /// <summary>Refuses a new placement without its <see cref="HashDomainChoice"/>. The node that makes a revision checks that.</summary>
+    public static ConfigResult RequireHashDomain(ConfigResult read, string? stateFolder)
+    {
+        if (read.Overlay is not null || !HashDomainChoice.IsMissingIn(read))
+            return read;
+        var stored = StoredState.ReadMailboxes(stateFolder);
+        return HashDomainChoice.FindError(read, stored?.Rules, hadMap: stored is { LacksMap: false }) is { } error
+            ? read with { Settings = null, Errors = read.Errors.Add(error) }
+            : read;
+    }
+
+    /// <summary>A start keeps the stored map if the file's <see cref="RemovedLines"/> need consent.</summary>
     public static ConfigResult KeepUnlessSafe(ConfigResult read, StoredMailboxes? stored)
     {
         // A revision's map has had its consent.

@@ -31,6 +31,8 @@ public static class RemovedLines
             var entry = before.Map.AsSpan(i * UserMap.EntryLength, UserMap.EntryLength);
             var key = BinaryPrimitives.ReadUInt64BigEndian(entry);
             var domain = domains?.Length == lines * sizeof(ulong) ? BitConverter.ToUInt64(domains, i * sizeof(ulong)) : 0;
+            if (domain == MailboxSettings.RepeatedEntry)
+                continue;
             var fallback = UserMap.Find(after, domain) ?? after.DefaultServer;
             if (UserMap.Find(after, key) is not null || fallback == before.MapHosts[entry[^1]])
                 continue;

@@ -7,14 +7,26 @@ namespace HaActors.Net.Model;
 /// <param name="CheckedBy">The one whose health check decides for the hosts.</param>
 public sealed record MailboxSettings(MailboxRules Rules, ImmutableArray<string> Backends, string CheckedBy)
 {
+    /// <summary>Marks the second entry that a line has in rules that ignore the domain.</summary>
+    public const ulong RepeatedEntry = ulong.MaxValue;
+
     /// <summary>
     /// The rules that replace <see cref="Rules"/> if the cluster's placement hashes the domain. Null if the operator has chosen the hash,
     /// or with local storage.
     /// </summary>
     public MailboxRules? RulesWithDomain { get; init; }
 
-    /// <summary>With local storage: for each entry of the map, the hash of its <c>@DOMAIN</c> in 8 bytes. Otherwise null.</summary>
+    /// <summary>
+    /// With local storage: for each entry of the map, the hash of its <c>@DOMAIN</c> in 8 bytes, or <see cref="RepeatedEntry"/>. Otherwise
+    /// null.
+    /// </summary>
     public byte[]? MapDomains { get; init; }
+
+    /// <summary>True if a map file is configured, even an empty one.</summary>
+    public bool HasMap { get; init; }
+
+    /// <summary>True if local storage has a map, but no <c>hash-domain</c>. The domain then counts, as in release 0.13.</summary>
+    public bool LacksHashDomain { get; init; }
 
     /// <summary>Why <see cref="Rules"/> are the stored ones instead of those of the configuration; otherwise null.</summary>
     public string? RefusedChange { get; init; }
@@ -40,7 +52,7 @@ public sealed record MailboxRules(MailStorage Storage, ImmutableArray<MailHost> 
     /// <summary>Stands in the map for the host of a held user. Release 0.12 takes it for a host that does not exist.</summary>
     public const string Hold = "hold";
 
-    /// <summary>With shared storage: true if only the name before the <c>@</c> is hashed. Release 0.12 cannot read such rules.</summary>
+    /// <summary>True if only the name before the <c>@</c> places a user. Release 0.12 cannot read such rules.</summary>
     public bool IgnoresDomain { get; init; }
 
     /// <summary>Appended to a name without <c>@</c>. In lower case; empty for none.</summary>

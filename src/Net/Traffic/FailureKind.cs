@@ -84,7 +84,8 @@ public readonly record struct FailureKind(string Frontend, string Backend, strin
             ("folder", "The backend's folder is missing, cannot be read or does not respond. The status has the cause."),
         SessionOutcome.ServerDown => ("server-down", "The session was closed because its server was marked down."),
         SessionOutcome.ServerHandshakeFailed => ("server-tls", "The TLS handshake with the server failed. Check its certificate."),
-        SessionOutcome.BadResponse => ("bad-response", "The server's response was not valid HTTP."),
+        SessionOutcome.BadResponse =>
+            ("bad-response", "The server's response was not valid in its protocol. Check the server's port, TLS and PROXY settings."),
         SessionOutcome.BadRequest => ("bad-request", "The client's request was malformed, too large or not permitted."),
         SessionOutcome.BadHeader => ("bad-proxy-header", "The peer sent no valid PROXY header, or is not in accept-proxy-from."),
         SessionOutcome.RequestTimeout => ("request-timeout", "The client did not send a complete request in time."),

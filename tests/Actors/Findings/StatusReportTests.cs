@@ -234,6 +234,23 @@ public sealed class StatusReportTests
         Assert.Equal($"held-server {Address}", $"{FindingKey.OfProblem(hold, Address, "h1")}");
     }
 
+    [Fact]
+    public void Dead_mail_server_is_counted_and_only_degrades_its_service()
+    {
+        var dead = new ServerView("s1", "10.0.0.21:143", HealthState.Down, ServerCondition.Down, default)
+        {
+            FailedChecks = [new("h1", "Connection refused", default)],
+        };
+        var alive = new ServerView("s2", "10.0.0.22:143", HealthState.Up, ServerCondition.Usable, default);
+        var imap = new BackendView("imap", "imap", [dead, alive, alive with { Name = "s3" }]) { PlacesUsers = true, Entries = ["imap"] };
+
+        var status = StatusReport.Evaluate(new(new([], []) { Node = "h1", Backends = [imap] }));
+
+        Assert.Equal(
+            "10.0.0.21:143 down (imap degraded): Connection refused on h1; 1 of 3 servers of imap is down",
+            Assert.Single(status.Causes).Text);
+    }
+
     private static Outcome OutcomeOfRequests(StatusReport status) => status.OutcomeOf(Key, [], Sites, needsRequest: true);
 
     private static ClusterSnapshot Down(ClusterSnapshot snapshot, string node) => Backends.Aggregate(

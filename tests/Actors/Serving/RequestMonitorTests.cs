@@ -1,6 +1,7 @@
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Serving;
+using HaActors.Net.Model;
 using HaActors.Net.Status;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
@@ -15,6 +16,7 @@ public sealed class RequestMonitorTests
     private readonly RequestMonitor _monitor;
     private ExchangeCounters _counts = new();
     private long _refused;
+    private NodeConfiguration _settings = Samples.Settings("h1", []);
 
     public RequestMonitorTests()
     {
@@ -129,6 +131,21 @@ public sealed class RequestMonitorTests
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Refused_mail_users_fail_their_service_only_if_no_check_can_name_the_server(bool isChecked)
+    {
+        var backend = _settings.Backends[0];
+        backend = backend with { Balance = BalanceAlgorithm.User, Check = isChecked ? backend.Check : null };
+        _settings = _settings with { Backends = [backend] };
+        _refused = 10;
+
+        Run(1);
+
+        Assert.Equal(isChecked, _problems.Current.IsEmpty);
+    }
+
+    [Theory]
     [InlineData(20, 0, SuccessTrend.NoneSucceed)]
     [InlineData(2, 0, SuccessTrend.Unclear)]
     [InlineData(20, 20, SuccessTrend.MostSucceed)]
@@ -159,7 +176,7 @@ public sealed class RequestMonitorTests
             var backend = new BackendCounters("app", 0) { Exchanges = _counts };
             DataPlaneCounters read = new([new("www", 0, _refused, _refused, 0, 0)], [backend]);
             _clock.AdvanceSeconds(1);
-            _monitor.Update(Samples.Settings("h1", []), read, Health(isEmpty), _problems);
+            _monitor.Update(_settings, read, Health(isEmpty), _problems);
         }
     }
 }

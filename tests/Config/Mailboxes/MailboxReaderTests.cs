@@ -15,6 +15,8 @@ public sealed class MailboxReaderTests
         """;
 
     private const string Shared = Services + "ha.mailboxes.storage = shared\n";
+    private const string Local = Services + "ha.mailboxes { storage = local, default-server = 10.77.0.21 }\n";
+    private const string AnnLine = "ann@example.com mail2.example.com";
     private const string Lmtp = "ha.services.a { protocol = lmtp, balance = user, to = [10.77.0.21, mail2.example.com] }\n";
     private const string Allow = "ha.services.a.allow = [10.77.0.5]\n";
 
@@ -50,7 +52,6 @@ public sealed class MailboxReaderTests
     [InlineData("ha.mailboxes.checked-by = smtp", "balance = user: imap, pop3")]
     [InlineData("ha.mailboxes.map = users", "absolute path")]
     [InlineData("ha.mailboxes.map = /missing/users", "no such file")]
-    [InlineData("ha.mailboxes { storage = local, hash-domain = on }", "needs storage = shared")]
     [InlineData(Lmtp, "needs allow")]
     [InlineData(Lmtp + Allow + "ha.frontends.a.accept-proxy = true", "cannot be combined with LMTP")]
     [InlineData("ha.frontends.a { bind = \"*:24\", backend = imap, login.protocol = lmtp }", "reject unless")]
@@ -85,6 +86,15 @@ public sealed class MailboxReaderTests
     [InlineData("bob 10.77.0.21:143", "without its port: 10.77.0.21, mail2.example.com")]
     [InlineData("*@example.com 10.77.0.21", "write @DOMAIN")]
     [InlineData("ANN mail2.example.com", "must not contradict line 1")]
+    [InlineData("bob@example.org: 10.77.0.21", "has ':'")]
+    [InlineData("bob,eve 10.77.0.21", "has ','")]
+    [InlineData("<bob@example.org> 10.77.0.21", "has '<'")]
+    [InlineData("bob\u200B@example.org 10.77.0.21", "U+200B")]
+    [InlineData("bob\u00A0eve 10.77.0.21", "U+00A0")]
+    [InlineData("bob@ 10.77.0.21", "not followed by a domain")]
+    [InlineData("bob@example.org. 10.77.0.21", "not followed by a domain")]
+    [InlineData("@.example.org 10.77.0.21", "not followed by a domain")]
+    [InlineData(".example.org 10.77.0.21", "write a user or @DOMAIN")]
     public void Invalid_line_of_the_map_is_reported_with_its_number(string line, string rule)
     {
         using var files = new TempFiles();
@@ -94,6 +104,47 @@ public sealed class MailboxReaderTests
 
         Assert.Equal(("ha.mailboxes.map", $"{map}:2"), (error.Path, error.Source));
         Assert.Contains(rule, error.Rule);
+    }
+
+    [Theory]
+    [InlineData("o'brien+news@example.org")]
+    [InlineData("jürgen@bücher.example")]
+    [InlineData("CORP\\ann")]
+    [InlineData("ann@example.org@realm")]
+    [InlineData("web1_p2")]
+    public void Unusual_login_is_mapped(string name)
+    {
+        using var files = new TempFiles();
+
+        var locator = Read($"{Shared}ha.mailboxes.map = \"{files.Write("users", $"{name} hold")}\"");
+
+        Assert.True(Locate(locator, name).IsHeld);
+    }
+
+    [Theory]
+    [InlineData("off", "mail2.example.com")]
+    [InlineData("on", "10.77.0.21")]
+    public void Line_covers_other_domains_on_local_storage_only_if_the_domain_is_ignored(string hashDomain, string host)
+    {
+        using var files = new TempFiles();
+
+        var locator = Read($"{Local}ha.mailboxes {{ hash-domain = {hashDomain}, map = \"{files.Write("users", AnnLine)}\" }}");
+
+        Assert.Equal("mail2.example.com", Locate(locator, "ann@example.com").Host!.Name);
+        Assert.Equal((host, host), (Locate(locator, "ann").Host!.Name, Locate(locator, "Ann@example.org").Host!.Name));
+        Assert.Equal("10.77.0.21", Locate(locator, "bob@example.com").Host!.Name);
+    }
+
+    [Theory]
+    [InlineData("ann@example.org 10.77.0.21", "must not contradict line 1")]
+    [InlineData("ann hold", "must not contradict line 1")]
+    [InlineData("@example.org mail2.example.com", "same mailbox in all domains")]
+    public void Line_that_could_split_a_local_mailbox_is_refused_if_the_domain_is_ignored(string line, string rule)
+    {
+        using var files = new TempFiles();
+        var text = $"{Local}ha.mailboxes {{ hash-domain = off, map = \"{files.Write("users", $"{AnnLine}\n{line}")}\" }}";
+
+        Assert.Contains(rule, TestConfig.ReadSingleError(text).Rule);
     }
 
     [Fact]

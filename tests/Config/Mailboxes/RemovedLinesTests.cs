@@ -26,7 +26,19 @@ public sealed class RemovedLinesTests
         Assert.Contains(count ?? "", text ?? "");
     }
 
-    private static MailboxSettings Read(string map)
+    [Theory]
+    [InlineData("on", "30 s2", "30 s2", null)]
+    [InlineData("off", "10 s2", "1 s2", null)]
+    [InlineData("off", "11 s2", "1 s2", "moves 10 users to")]
+    public void Line_counts_once_if_the_domain_is_ignored(string hashDomainBefore, string before, string after, string? count)
+    {
+        var text = RemovedLines.Describe(Read(before, hashDomainBefore), Read(after, "off"));
+
+        Assert.Equal(count is null, text is null);
+        Assert.Contains(count ?? "", text ?? "");
+    }
+
+    private static MailboxSettings Read(string map, string hashDomain = "on")
     {
         using var files = new TempFiles();
         var lines = map.Split('|').SelectMany(line => line.Split(' ') is [var first, var host] && int.TryParse(first, out var count)
@@ -34,6 +46,7 @@ public sealed class RemovedLinesTests
             : [line]);
         return TestConfig.ReadValid($$"""
             ha.mailboxes { storage = local, default-server = s1, map = "{{files.Write("users", string.Join('\n', lines))}}" }
+            ha.mailboxes.hash-domain = {{hashDomain}}
             ha.services.lmtp { protocol = lmtp, balance = user, allow = [10.77.0.5], to = [s1, s2] }
             """).Services.Mailboxes!;
     }

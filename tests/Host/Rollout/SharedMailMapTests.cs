@@ -1,3 +1,5 @@
+using HaActors.Host.Revisions;
+
 namespace HaActors.Host.Tests.Rollout;
 
 /// <summary>A moved mail user stays moved. The nodes share one disk, so h3 is down while the map changes through h1.</summary>
@@ -12,7 +14,7 @@ public sealed class SharedMailMapTests : IDisposable
     private string MapFile => Path.Combine(_cluster.Files.Folder, "mail-users");
 
     private string Settings => $$"""
-        ha.mailboxes { storage = local, default-server = {{First}}, map = "{{MapFile}}" }
+        ha.mailboxes { storage = local, default-server = {{First}}, map = "{{MapFile}}", hash-domain = on }
         ha.services.imap { protocol = imap, balance = user, to = [{{First}}, {{Second}}], login.allow-plaintext = on }
         ha.services.imap.backend.tls { enabled = on, verify = none }
 
@@ -55,6 +57,32 @@ public sealed class SharedMailMapTests : IDisposable
         Assert.False(result.Ok);
         Assert.Matches("moves 2 users .* --allow-removal", result.Text);
         Assert.All(_cluster.Nodes, node => Assert.NotEmpty(node.Reloader.Current.Services.Mailboxes!.Rules.Map));
+    }
+
+    [Fact]
+    public async Task New_map_is_refused_without_hash_domain()
+    {
+        Write("alice 2");
+
+        var text = Settings.Replace(", hash-domain = on", "");
+
+        var refusal = await Assert.ThrowsAsync<RevisionException>(() => _cluster.ApplyAsync(2, text));
+
+        Assert.Contains("ha.mailboxes.hash-domain = off", refusal.Message);
+    }
+
+    [Fact]
+    public async Task Reload_publishes_no_line_that_matches_no_login()
+    {
+        Write("alice 2");
+        Assert.True((await _cluster.ApplyAsync(2, Settings)).Ok);
+        Write("alice 2, bob: 2");
+
+        var result = await _cluster.Nodes[0].ReloadAsync();
+
+        Assert.False(result.Ok);
+        Assert.Contains("matches no login", result.Text);
+        Assert.All(_cluster.Nodes, node => Assert.Single(File.ReadAllLines(Assert.Single(node.Reloader.Loaded.Overlay!.Files).Copy)));
     }
 
     [Fact]
