@@ -102,7 +102,7 @@ internal sealed class IncidentActor : ReplicatedTableActor<Incident>
         if (command.Subject != "config" || _edit is not { } edit)
             return;
         if (_table.Now - edit.Start < MaxRolloutTime.TotalMilliseconds)
-            _table.Write(edit with { Cause = $"{edit.Cause}: {command.Text}", Version = 1 });
+            _table.Write(edit with { OperatorCause = $"{edit.Cause}: {command.Text}", Version = 1 });
         _edit = null;
     }
 

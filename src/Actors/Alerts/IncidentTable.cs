@@ -56,7 +56,7 @@ public sealed class IncidentTable(TimeProvider time)
 
     public void Merge(IEnumerable<Incident> entries)
     {
-        if (Apply(entries.Select(MonitorQueries.Remove)).Any(entry => entry.Kind != IncidentKind.Run))
+        if (Apply(entries.Select(MonitorQueries.Remove).Select(Release013Causes.Convert)).Any(entry => entry.Kind != IncidentKind.Run))
             SaveDue?.Invoke();
     }
 

@@ -16,6 +16,9 @@ internal static class ChangeEvents
     /// <summary>The kind, subject and text of an event.</summary>
     public readonly record struct Change(string Kind, string Subject, string Text, double GapMs = -1)
     {
+        /// <inheritdoc cref="EventMessages.NodeEvent.PublicText"/>
+        public string? PublicText { get; init; }
+
         /// <summary>Set if the event is about one server.</summary>
         public ServerName? Server { get; init; }
 

@@ -55,8 +55,10 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
         Receive<EventMessages.SuspicionChanged>(changed =>
             Record([new ChangeEvents.Change(changed.IsSuspect ? "warning" : "server", changed.Address, changed.Text)]));
         Receive<EventMessages.KernelStateRemoved>(taken => Record([new ChangeEvents.Change("system", taken.Subject, taken.Text)]));
-        Receive<EventMessages.CommandExecuted>(ordered => Record([new ChangeEvents.Change("order", ordered.Subject, ordered.Text)]));
-        Receive<TrafficMessages.FrontendWarning>(warning => Record([new ChangeEvents.Change("frontend", warning.Frontend, warning.Text)]));
+        Receive<EventMessages.CommandExecuted>(ordered =>
+            Record([new ChangeEvents.Change("order", ordered.Subject, ordered.Text) { PublicText = ordered.PublicText }]));
+        Receive<TrafficMessages.FrontendWarning>(warning =>
+            Record([new ChangeEvents.Change("frontend", warning.Frontend, warning.Text) { PublicText = warning.Text }]));
         Receive<FlushHeldEvents>(_ => Record([]));
         Receive<GossipMessages.PlanMade>(made => OnPlanMade(made.Plan));
         Receive<EventMessages.GetEvents>(OnGetEvents);
@@ -142,7 +144,10 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
         foreach (var change in _limiter.Filter(changes, elapsed))
         {
             var text = PrintableText.Truncate(change.Text, MaxTextLength);
-            events.Add(new EventMessages.NodeEvent(_node, _incarnation, ++_sequence, now, change.Kind, change.Subject, text, change.GapMs));
+            events.Add(new EventMessages.NodeEvent(_node, _incarnation, ++_sequence, now, change.Kind, change.Subject, text, change.GapMs)
+            {
+                PublicText = change.PublicText is null ? null : PrintableText.Truncate(change.PublicText, MaxTextLength),
+            });
         }
 
         Merge(events);
@@ -160,7 +165,7 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
                 nodeEvent.Node,
                 nodeEvent.Kind,
                 nodeEvent.Subject,
-                nodeEvent.Text,
+                nodeEvent.TextFor(query.Audience),
                 nodeEvent.GapMs >= 0 ? nodeEvent.GapMs : null));
         Sender.Tell(new EventMessages.EventTable([.. rows], _buffer.Last));
     }

@@ -64,7 +64,8 @@ internal sealed class EventRateLimiter
         bucket.Held = 0;
         bucket.Delay = bucket.Delay * 2 < RefillInterval ? bucket.Delay * 2 : RefillInterval;
         bucket.TakeToken(now);
-        return bucket.Latest with { Text = count + bucket.Latest.Text };
+        var latest = bucket.Latest;
+        return latest with { Text = count + latest.Text, PublicText = latest.PublicText is null ? null : count + latest.PublicText };
     }
 
     private Bucket BucketOf(ChangeEvents.Change change, TimeSpan now)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Common;
+using HaActors.Actors.Model;
 using HaActors.Actors.Model.Alerts;
 using HaActors.Net.Status;
 
@@ -63,6 +64,12 @@ public sealed record Finding(StatusLevel Level, string Key, string Kind, string 
     /// <summary>What was observed, and on which nodes. Empty if <see cref="Cause"/> says it all.</summary>
     public string Evidence { get; init; } = "";
 
+    /// <summary>The method and path that have failed most often, or null. Only <see cref="For"/> puts it into a text.</summary>
+    public string? WorstRequest { get; init; }
+
+    /// <summary>Replaces <see cref="Cause"/> for operators, or is null. See <see cref="ProblemTraits.PublicText"/>.</summary>
+    public string? OperatorCause { get; init; }
+
     public ImmutableArray<Effect> Effects { get; init; } = [];
 
     /// <summary>The type of <see cref="Subjects"/>.</summary>
@@ -109,7 +116,19 @@ public sealed record Finding(StatusLevel Level, string Key, string Kind, string 
     /// <summary>One line of bounded length. The text of a problem is complete, so only findings about servers list their effects.</summary>
     public string Text => new CauseParts(Cause, ListsEffects ? DescribeEffects() : "", Evidence).ToString();
 
+    /// <summary>True if operators get another text than other readers.</summary>
+    public bool HasPrivateData => WorstRequest is not null || OperatorCause is not null;
+
     private bool ListsEffects => About == SubjectKind.Server && !Effects.IsEmpty;
+
+    /// <summary>Returns the finding with the texts for an audience. Without this call, they suit every reader.</summary>
+    public Finding For(Audience audience) => audience != Audience.Operator || !HasPrivateData ? this : this with
+    {
+        Cause = OperatorCause ?? Cause,
+        Evidence = WorstRequest is null ? Evidence : $"{Evidence}, most often for {WorstRequest}",
+        OperatorCause = null,
+        WorstRequest = null,
+    };
 
     /// <summary>Returns where <see cref="Text"/> names the sites that are known to be affected.</summary>
     public CauseLayout MeasureText() => ListsEffects && Effects.Any(effect => effect.Impact != Impact.Unknown)

@@ -36,6 +36,8 @@ internal readonly record struct FindingKey(string Group, string Subject)
         // An open alert is not sent again for a new reason, so a hold would go unnoticed behind that of the server's failure.
         SubjectKind.Server when row.Kind != ProblemKind.HeldServer => new(Server, subject),
         SubjectKind.Certificate => new("certificate", subject),
+        // Every reader sees keys, and a client's request has selected that folder.
+        _ when row.Kind == ProblemKind.Listing => new(row.KindName, ""),
         _ => new(row.KindName, subject),
     };
 

@@ -48,8 +48,10 @@ internal sealed class ProblemFindings(Observations seen, BackendEffects backends
         var kind = problem.Kind.GetTraits();
         var key = FindingKey.OfProblem(problem, problem.Subject, problem.Nodes.FirstOrDefault(""));
         var effects = FindEntries(problem, kind).Select(entry => new Effect(entry.Name, ImpactOn(entry, problem, kind), [entry.Name]));
-        var finding = new Finding(StatusReport.LevelOf(problem), $"{key}", problem.KindName, problem.Text)
+        var text = kind.PublicText is null ? problem.Text : $"{string.Join(", ", problem.Nodes)}: {kind.PublicText}";
+        var finding = new Finding(StatusReport.LevelOf(problem), $"{key}", problem.KindName, text)
         {
+            OperatorCause = kind.PublicText is null ? null : problem.Text,
             About = problem.Vips.IsEmpty ? SubjectKind.Node : SubjectKind.Vip,
             Subjects = problem.Vips.IsEmpty ? problem.Nodes : problem.Vips,
             Nodes = problem.Nodes,

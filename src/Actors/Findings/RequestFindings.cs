@@ -23,7 +23,6 @@ internal sealed class RequestFindings(StatusMessages.ServiceReport service, Back
         var statuses = shares.Select(share => share.Status).Where(status => status > 0).Order().Select(status => $"{status}").ToList();
         var result = statuses.Count == 0 ? "failed" : $"got status {NameList.Format(statuses, Finding.MaxNames)}";
         var probe = shares.Select(share => share.Probe).FirstOrDefault(text => text is not null);
-        var path = shares.Where(share => share.Path is not null).MaxBy(share => share.Percent)?.Path;
         return failures[0].Verdict switch
         {
             RequestVerdict.Unconfirmed when probe is not null => $"no probe has passed since one failed on {nodes}",
@@ -31,7 +30,7 @@ internal sealed class RequestFindings(StatusMessages.ServiceReport service, Back
             _ when probe is not null => $"{probe.TrimEnd('.')}, also for a probe, on {nodes}",
             _ when AreSlow(failures) => $"the clients left before the responses arrived on {nodes}",
             _ when shares.Count == 0 => $"many recent ones failed on {nodes}",
-            _ => $"{shares.Max(share => share.Percent)}% {result} on {nodes}" + (path is null ? "" : $", most often for {path}"),
+            _ => $"{shares.Max(share => share.Percent)}% {result} on {nodes}",
         };
     }
 
@@ -48,6 +47,8 @@ internal sealed class RequestFindings(StatusMessages.ServiceReport service, Back
         return new Finding(level, $"{key}", kind, cause)
         {
             Evidence = DescribeEvidence(failures),
+            WorstRequest = failures.Select(failure => failure.Share).Where(share => share?.Path is not null)
+                .MaxBy(share => share!.Percent)?.Path,
             Command = Command,
             Since = DisplayText.Format(failures.Min(failure => failure.Since)),
             Timing = ProblemKinds.Parse(kind).GetTraits().Timing,

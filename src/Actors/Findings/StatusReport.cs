@@ -24,6 +24,15 @@ public sealed record StatusReport(Observations Observations, ImmutableArray<Find
         let best = same.FirstOrDefault(each => each.Problem == ProblemKind.ClusterPort && each.Level == same.First().Level) ?? same.First()
         select best with { Effects = [.. same.SelectMany(each => each.Effects)] };
 
+    /// <summary>Returns the report with the texts for an audience. See <see cref="Finding.For"/>.</summary>
+    public StatusReport For(Audience audience)
+    {
+        // Several problems of a kind have the same public text.
+        var texts = new HashSet<string>();
+        var findings = Findings.Select(finding => finding.For(audience)).Where(each => each.OperatorCause is null || texts.Add(each.Cause));
+        return this with { Findings = [.. findings] };
+    }
+
     /// <summary>A pure function.</summary>
     public static StatusReport Evaluate(Observations observations)
     {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using HaActors.Actors.Model;
 using HaActors.Net.Common;
 
@@ -20,7 +21,18 @@ public static class EventMessages
     /// <param name="Text">What happened and why.</param>
     /// <param name="GapMs">Milliseconds without a known owner of the VIP; -1 if not measured.</param>
     public sealed record NodeEvent(
-        string Node, long Incarnation, long Sequence, long UnixMs, string Kind, string Subject, string Text, double GapMs);
+        string Node, long Incarnation, long Sequence, long UnixMs, string Kind, string Subject, string Text, double GapMs)
+    {
+        /// <summary>
+        /// What viewers get of an event of the kinds order and frontend, whose text can have an issuer, a client or a rule. If it is null,
+        /// as from release 0.13, they get no text.
+        /// </summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public string? PublicText { get; init; }
+
+        public string TextFor(Audience audience) =>
+            audience == Audience.Viewer && Kind is "order" or "frontend" ? PublicText ?? "only operators see the details" : Text;
+    }
 
     /// <summary>A notify program has failed.</summary>
     /// <param name="Subject">The object that changed: "BACKEND/SERVER" or the name of a VIP.</param>
@@ -40,7 +52,8 @@ public static class EventMessages
     /// <param name="Subject">
     /// The name of the VIP, node or frontend; "BACKEND/SERVER"; BACKEND for all of its servers; "session ID"; or "ban".
     /// </param>
-    public sealed record CommandExecuted(string Subject, string Text) : INodeMessage;
+    /// <param name="PublicText">See <see cref="NodeEvent.PublicText"/>.</param>
+    public sealed record CommandExecuted(string Subject, string Text, string? PublicText = null) : INodeMessage;
 
     /// <summary>Another program has removed kernel state that this node had set.</summary>
     public sealed record KernelStateRemoved(string Subject, string Text) : INodeMessage;
@@ -49,7 +62,7 @@ public static class EventMessages
     /// <param name="Last">The maximum number of rows; the newest are returned.</param>
     /// <param name="Subject">Only events about this VIP, node or server; empty for all.</param>
     /// <param name="After">Only events that this node received after that <see cref="EventTable.Cursor"/>; 0 for all.</param>
-    public sealed record GetEvents(int Last, string Subject, long After) : IEventQuery;
+    public sealed record GetEvents(int Last, string Subject, long After, Audience Audience = Audience.Operator) : IEventQuery;
 
     /// <summary>The reply to <see cref="GetEvents"/>, oldest first.</summary>
     /// <param name="Cursor">Pass it in the next request to get only newer events.</param>

@@ -12,7 +12,10 @@ public static class IncidentMessages
 
     /// <summary>The whole table of incidents.</summary>
     /// <param name="Now">Unix milliseconds.</param>
-    public sealed record History(ImmutableArray<Incident> Entries, long Now) : INodeMessage;
+    public sealed record History(ImmutableArray<Incident> Entries, long Now) : INodeMessage
+    {
+        public History For(Audience audience) => this with { Entries = [.. Entries.Select(entry => entry.For(audience))] };
+    }
 
     /// <summary>Asks for <see cref="SilenceList"/>.</summary>
     public sealed record GetSilences : IAlertQuery;

@@ -4,7 +4,18 @@ namespace HaActors.Actors.Model;
 
 /// <summary>One node's failed requests with the same status, cause and server. Replicated; only that node updates it.</summary>
 /// <param name="Latest">The latest failures, newest first. Never empty.</param>
-public sealed record FailureGroup(string Node, FailureKey Key, string Reason, long Count, ImmutableArray<FailedRequest> Latest);
+public sealed record FailureGroup(string Node, FailureKey Key, string Reason, long Count, ImmutableArray<FailedRequest> Latest)
+{
+    /// <summary>The reason without a message about one request, which can have its path. Null from release 0.13.</summary>
+    public string? PublicReason { get; init; }
+
+    /// <summary>Returns the group without the requests and messages that the audience may not see.</summary>
+    public FailureGroup For(Audience audience) => audience == Audience.Operator ? this : this with
+    {
+        Reason = PublicReason is { Length: > 0 } ? PublicReason : $"Only operators see the details ({Key.Cause}).",
+        Latest = [.. Latest.Select(request => request with { Id = "", Request = "" })],
+    };
+}
 
 /// <summary>Identifies a <see cref="FailureGroup"/> within a node.</summary>
 /// <param name="Status">The HTTP status, or 0 if there was no response.</param>

@@ -26,7 +26,7 @@ internal sealed class UserMapReader(MailboxRules rules, HostNames hosts)
     /// <summary>True if a line for a user without a domain would apply to logins, but never to the recipients of mail.</summary>
     public bool NeedsDomains { get; init; }
 
-    /// <summary>True if a name has one mailbox in all domains, on one server's own disk. All lines must then agree on that server.</summary>
+    /// <summary>True if a name has one local mailbox in all domains, so that its lines must agree on the server.</summary>
     public bool NeedsOneHostPerName { get; init; }
 
     public void Read(ConfigReadContext reading, ConfigScalar file)

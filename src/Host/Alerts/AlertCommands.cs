@@ -1,5 +1,6 @@
 using HaActors.Actors.Alerts;
 using HaActors.Actors.Findings;
+using HaActors.Actors.Model;
 using HaActors.Actors.Model.Alerts;
 using HaActors.Config.Values;
 using HaActors.Host.Commands;
@@ -32,7 +33,8 @@ internal sealed class AlertCommands(NodeConsole console, AlertTable table)
     }
 
     /// <summary>Lists the open and the undelivered alerts, the causes without an alert, and the silences.</summary>
-    public static IEnumerable<AlertRow> ListRows(IReadOnlyList<Finding> causes, AlertTable table, List<AlertTarget> targets)
+    public static IEnumerable<AlertRow> ListRows(
+        IReadOnlyList<Finding> causes, AlertTable table, List<AlertTarget> targets, Audience audience)
     {
         var entries = table.Read().Values;
         var silences = new Silences(entries, table.Now);
@@ -47,14 +49,15 @@ internal sealed class AlertCommands(NodeConsole console, AlertTable table)
             };
             var undelivered = string.Join(", ", targets.Where(target => target.Awaits(entry)).Select(target => target.Name));
             var (since, until) = (Alert.FormatTime(entry.Since), Alert.FormatTime(entry.Until));
-            yield return new(entry.Key, state, entry.IsBad ? "bad" : "warning", since, until, undelivered, entry.Text);
+            yield return new(entry.Key, state, entry.IsBad ? "bad" : "warning", since, until, undelivered, TextOf(entry));
         }
 
         var open = shown.Where(entry => entry.State == AlertState.Open).Select(entry => entry.Key);
         foreach (var cause in causes.ExceptBy(open, each => each.Key))
         {
             var level = cause.Level == StatusLevel.Bad ? "bad" : "warning";
-            yield return new(cause.Key, silences.Covers(cause) ? "silenced" : "unsent", level, cause.Since, "", "", cause.Text);
+            var state = silences.Covers(cause) ? "silenced" : "unsent";
+            yield return new(cause.Key, state, level, cause.Since, "", "", cause.For(audience).Text);
         }
 
         foreach (var entry in silences.Active.OrderBy(each => each.Until))
@@ -62,6 +65,11 @@ internal sealed class AlertCommands(NodeConsole console, AlertTable table)
             var (since, until) = (Alert.FormatTime(entry.Since), Alert.FormatTime(entry.Until));
             yield return new(entry.Text, "silence", "", since, until, "", Title(entry.Text));
         }
+
+        // A message is written for operators, and that of a warning can name a request.
+        string TextOf(AlertEntry entry) => audience == Audience.Operator || entry.IsBad || entry.Reason == AlertReason.Notice
+            ? entry.Text
+            : causes.FirstOrDefault(cause => cause.Key == entry.Key)?.Text ?? "";
     }
 
     public Task<CommandResult> ShowAsync(string output) => console.ExecuteAsync(output, async format =>
@@ -71,7 +79,7 @@ internal sealed class AlertCommands(NodeConsole console, AlertTable table)
         var entries = table.Read();
         var split = new SiteCauses().Split(view, entries.Values, new(entries.Values, table.Now));
         view = DegradedSites.AddCauses(split, view.Status, targets, entries);
-        var rows = ListRows(view.Causes, table, targets).ToList();
+        var rows = ListRows(view.Causes, table, targets, console.Audience).ToList();
         return console.Render(rows, format) with { Warning = targets.Count == 0 ? "ha.alerts has no target, so nothing is sent." : null };
     });
 

@@ -24,7 +24,7 @@ internal sealed class IncidentCommands(NodeConsole console)
 
     public Task<CommandResult> ShowAsync(string name, string since, string output) => console.ExecuteAsync(output, async format =>
     {
-        var history = await console.GetHistoryAsync();
+        var history = await console.GetHistoryAsync(console.Audience);
         if (ParseSince(since, history.Now) is not { } from)
             return new(false, $"-since {since}: must be a duration such as 12h, or a time in UTC such as 2026-03-01 or 2026-03-01T22:00");
         name = console.Settings.Sites.FirstOrDefault(site => site.Hosts.Contains(name.ToLowerInvariant()))?.Name ?? name;

@@ -199,7 +199,15 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
                      select backend.Name;
         // The first text has the cause. A later one may only describe the repair.
         if (entry.Cause.Length == 0 || (hasSpread && cause.IsDescribedBy(entry.Cause)))
-            entry = entry with { Cause = PrintableText.Truncate(cause.Text, MaxCauseLength), Layout = cause.MeasureText() };
+        {
+            entry = entry with
+            {
+                Cause = PrintableText.Truncate(cause.Text, MaxCauseLength),
+                OperatorCause = cause.HasPrivateData ? PrintableText.Truncate(cause.For(Audience.Operator).Text, MaxCauseLength) : null,
+                Layout = cause.MeasureText(),
+            };
+        }
+
         return entry with
         {
             Nodes = cause.Nodes,
@@ -216,8 +224,12 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
             return [whole];
         var end = entry.IsOpen ? _now : entry.End;
         var overflow = spans.Where(span => span.End > 0).Chunk(SpansPerOverflow)
-            .Select((part, i) => new Incident(entry.Kind, entry.Key, node, end - i - 1, entry.Cause) { End = end, Layout = entry.Layout }
-                .WithSpans(part));
+            .Select((part, i) => new Incident(entry.Kind, entry.Key, node, end - i - 1, entry.Cause)
+            {
+                End = end,
+                Layout = entry.Layout,
+                OperatorCause = entry.OperatorCause,
+            }.WithSpans(part));
         return [entry.WithSpans(spans.Where(span => span.End == 0)), .. overflow];
     }
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using HaActors.Actors.Alerts;
 using HaActors.Actors.Findings;
+using HaActors.Actors.Model;
 using HaActors.Actors.Model.Alerts;
 using HaActors.Net.Common;
 using HaActors.Net.Model.Alerts;
@@ -170,7 +171,7 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
         var total = _siteClocks.GetRepeatedTime(cause);
         if (change.Age >= change.Wait + _stagger || total < change.Wait + _stagger)
             return change;
-        var text = PrintableText.Truncate(Repeatedly + cause.Text, MaxTextLength);
+        var text = PrintableText.Truncate(Repeatedly + cause.For(Audience.Operator).Text, MaxTextLength);
         return change with { Age = total, Entry = change.Entry with { Text = text } };
     }
 
@@ -313,7 +314,7 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
     private AlertEntry Describe(Finding cause, long since)
     {
         var isBad = cause.Level == StatusLevel.Bad;
-        var text = cause.Text;
+        var text = cause.For(Audience.Operator).Text;
         var entry = new AlertEntry(cause.Key, AlertState.Open, node, isBad, PrintableText.Truncate(text, MaxTextLength), "")
         {
             Since = since,

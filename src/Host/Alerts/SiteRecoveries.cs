@@ -1,5 +1,6 @@
 using HaActors.Actors.Common;
 using HaActors.Actors.Findings;
+using HaActors.Actors.Model;
 using HaActors.Actors.Model.Alerts;
 using HaActors.Net.Common;
 
@@ -83,7 +84,7 @@ internal sealed class SiteRecoveries
     // With nearly the same stamp, the reminder stays due, and a message that another node writes meanwhile wins.
     private static AlertEntry Amend(AlertView view, AlertEntry entry, List<string> rest)
     {
-        var text = CauseOf(view, entry)?.Restrict(rest.Contains)?.Text ?? entry.Text;
+        var text = CauseOf(view, entry)?.Restrict(rest.Contains)?.For(Audience.Operator).Text ?? entry.Text;
         return entry with
         {
             Sites = string.Join(' ', rest),

@@ -8,8 +8,7 @@ using HaActors.Net.Traffic;
 namespace HaActors.Host.Commands;
 
 /// <summary>Executes <c>lb errors</c>, which shows the failed requests of the whole cluster.</summary>
-/// <param name="showsPaths">False for a caller that may not see what clients requested.</param>
-internal sealed class ErrorConsole(NodeConsole console, bool showsPaths = true)
+internal sealed class ErrorConsole(NodeConsole console)
 {
     private const int MaxRequests = 100;
 
@@ -32,6 +31,7 @@ internal sealed class ErrorConsole(NodeConsole console, bool showsPaths = true)
                 .Where(group => backends?.Contains(group.Key.Backend) != false)
                 .Where(group => frontend.Length == 0 || group.Key.Frontend == frontend)
                 .Where(group => backend.Length == 0 || group.Key.Backend == backend)
+                .Select(group => group.For(console.Audience))
                 .Select(group => format == RowFormat.Json ? group : OmitMainPort(group));
             return view switch
             {
@@ -74,7 +74,7 @@ internal sealed class ErrorConsole(NodeConsole console, bool showsPaths = true)
         let key = each.Key
         orderby request.UnixMs descending
         select new RequestRow(
-            FormatTime(request.UnixMs), each.Node, request.Id, showsPaths ? request.Request : "",
+            FormatTime(request.UnixMs), each.Node, request.Id, request.Request,
             key.Frontend, key.Backend, key.Server, StatusOf(key), each.Reason, key.Cause, TargetOf(key), ListPorts([request]));
 
     private string TargetOf(FailureKey key) => key.Backend.Length == 0 ? key.Frontend : console.Names.TitleOf(key.Backend);

@@ -58,9 +58,16 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     /// <inheritdoc cref="Reloader.Loaded"/>
     public ConfigResult Loaded => reloader.Loaded;
 
-    /// <summary>Returns a console that attributes commands to another issuer.</summary>
-    public NodeConsole WithIssuer(string newIssuer) =>
-        new(guardian, limit, reloader, newIssuer) { ClusterPort = ClusterPort, Worker = Worker };
+    /// <summary>The readers of the results. Reading it can be slow, because it identifies a TCP client.</summary>
+    public Audience Audience => LazyAudience.Value;
+
+    private Lazy<Audience> LazyAudience { get; init; } = new(Audience.Operator);
+
+    /// <summary>Returns a console that attributes commands to another issuer, and has another audience if one is given.</summary>
+    public NodeConsole WithIssuer(string newIssuer, Lazy<Audience>? audience = null) =>
+        new(guardian, limit, reloader, newIssuer) { ClusterPort = ClusterPort, Worker = Worker, LazyAudience = audience ?? LazyAudience };
+
+    public NodeConsole For(Audience audience) => WithIssuer(issuer, new(audience));
 
     public Task<CommandResult> ShowConfigAsync(string output) => ExecuteAsync(output, format => Task.FromResult(reloader.Show(format)));
 
@@ -81,7 +88,9 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     {
         try
         {
-            return [.. StatusLine.From((await GetStatusAsync()).Findings), .. StatusLine.From(await GetSourcesAsync()), .. GetNotices()];
+            var status = await GetStatusAsync();
+            var findings = status.Findings.Any(finding => finding.HasPrivateData) ? status.For(Audience).Findings : status.Findings;
+            return [.. StatusLine.From(findings), .. StatusLine.From(await GetSourcesAsync()), .. GetNotices()];
         }
         catch (RejoiningException e)
         {
@@ -281,7 +290,8 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     public Task<StatusMessages.ServiceReport> GetServiceAsync() => Ask<StatusMessages.ServiceReport>(new StatusMessages.GetService());
 
     /// <exception cref="AskTimeoutException">No reply arrived in time.</exception>
-    public async Task<IncidentHistory> GetHistoryAsync() => new(await Ask<IncidentMessages.History>(new IncidentMessages.GetHistory()));
+    public async Task<IncidentHistory> GetHistoryAsync(Audience audience = Audience.Viewer) =>
+        new((await Ask<IncidentMessages.History>(new IncidentMessages.GetHistory())).For(audience));
 
     /// <summary>Explains a VIP's placement: the deciding rule, why each other node was not chosen, and recent events.</summary>
     public Task<CommandResult> ExplainVipAsync(string vip, string output) => ExecuteAsync(output, async format =>
@@ -289,7 +299,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         var explained = await Ask<AdminMessages.ExplainTable>(new AdminMessages.ExplainVip(vip));
         if (explained.Failure is { } failure)
             return Failure(failure);
-        var history = await Ask<EventMessages.EventTable>(new EventMessages.GetEvents(VipHistoryLength, vip, 0));
+        var history = await Ask<EventMessages.EventTable>(new EventMessages.GetEvents(VipHistoryLength, vip, 0, Audience));
         return Render<AdminMessages.ExplainRow>(
             [
                 .. explained.Rows,
@@ -338,7 +348,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
                 return Failure($"-last {last}: must be a whole number, 1-{MaxEvents}");
             if (follow is not ("yes" or "no"))
                 return Failure($"-follow {follow}: must be yes or no");
-            var events = await Ask<EventMessages.EventTable>(new EventMessages.GetEvents(count, subject, 0));
+            var events = await Ask<EventMessages.EventTable>(new EventMessages.GetEvents(count, subject, 0, Audience));
             if (follow == "no")
                 return Render(events.Rows, format);
             while (true)
@@ -358,7 +368,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     {
         try
         {
-            var events = await Ask<EventMessages.EventTable>(new EventMessages.GetEvents(MaxEvents, subject, cursor));
+            var events = await Ask<EventMessages.EventTable>(new EventMessages.GetEvents(MaxEvents, subject, cursor, Audience));
             return events.Cursor < cursor ? await GetNextEventsAsync(subject, 0) : events;
         }
         catch (RejoiningException)
@@ -419,7 +429,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         text = text.Replace("\n", "; ", StringComparison.Ordinal);
         if (text.Length > MaxCommandTextLength)
             text = $"{text[..MaxCommandTextLength]}…";
-        guardian.Tell(new EventMessages.CommandExecuted(subject, $"{text}, by {issuer}"));
+        guardian.Tell(new EventMessages.CommandExecuted(subject, $"{text}, by {issuer}", $"{text}, by an operator"));
     }
 
     /// <summary>Runs a command with the requested output format. Rejects formats other than table and json.</summary>

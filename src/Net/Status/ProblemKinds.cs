@@ -52,6 +52,9 @@ public sealed record ProblemTraits(ProblemKind Kind, string Command = "status", 
 
     /// <summary>True if the problem is bad exactly when clients arrive at its node. On a standby it is a warning.</summary>
     public bool BlocksClients { get; init; }
+
+    /// <summary>For a kind whose text can name a requested path, a user or a client: what readers other than operators get.</summary>
+    public string? PublicText { get; init; }
 }
 
 /// <summary>The table of problem kinds. docs/operations/problems.md has a row for each.</summary>
@@ -74,7 +77,11 @@ public static class ProblemKinds
         new(ProblemKind.SuspectServer, "lb show", SubjectKind.Server),
         new(ProblemKind.WaitingRoom, "site show", SubjectKind.Backend) { Timing = AlertTiming.Slow },
         new(ProblemKind.Folder, "check", SubjectKind.Backend) { BlocksClients = true },
-        new(ProblemKind.Listing, "errors") { Timing = AlertTiming.Slow },
+        new(ProblemKind.Listing, "errors")
+        {
+            Timing = AlertTiming.Slow,
+            PublicText = "the listing of a folder hangs or is slow. Check its disk or mount.",
+        },
         new(ProblemKind.DiscoveryEmpty, "discovery show", SubjectKind.Backend) { BlocksClients = true },
         new(ProblemKind.Discovery, "discovery show", SubjectKind.Backend),
         new(ProblemKind.CheckLogin, "health show", SubjectKind.Backend),
@@ -156,7 +163,11 @@ public static class ProblemKinds
         new(ProblemKind.BackendOutdated, "check"),
         new(ProblemKind.ConfigDiffers) { Timing = AlertTiming.Slow },
         new(ProblemKind.AccessDiffers) { Timing = AlertTiming.Slow },
-        new(ProblemKind.IgnoredEdit) { Timing = AlertTiming.Slow },
+        new(ProblemKind.IgnoredEdit)
+        {
+            Timing = AlertTiming.Slow,
+            PublicText = "a change on this node is not in effect. Run haactors status there for the details.",
+        },
         new(ProblemKind.EmptyList, "check"),
         new(ProblemKind.ChangedList) { Timing = AlertTiming.Never },
         new(ProblemKind.OrphanedCommand),

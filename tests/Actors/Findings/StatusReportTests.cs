@@ -235,6 +235,19 @@ public sealed class StatusReportTests
     }
 
     [Fact]
+    public void Only_operators_get_the_folders_of_hung_listings()
+    {
+        string[] folders = ["/srv/secret1", "/srv/secret2"];
+        var problems = folders.Select(path => new Problem(ProblemKind.Listing, path, ProblemSeverity.Warning, $"{path} hangs", default));
+
+        var status = Evaluate(Healthy.Reporting("h2", report => report with { Problems = ReportedProblems.ToReported([.. problems], []) }));
+
+        var shown = Assert.Single(status.For(Audience.Viewer).Findings, finding => finding.Problem == ProblemKind.Listing);
+        Assert.DoesNotContain("secret", shown.Key + shown.Text);
+        Assert.Equal(2, status.For(Audience.Operator).Findings.Count(finding => finding.Text.Contains("/srv/secret")));
+    }
+
+    [Fact]
     public void Dead_mail_server_is_counted_and_only_degrades_its_service()
     {
         var dead = new ServerView("s1", "10.0.0.21:143", HealthState.Down, ServerCondition.Down, default)

@@ -1,4 +1,5 @@
 using HaActors.Actors.Findings;
+using HaActors.Actors.Model;
 using HaActors.Actors.Model.Alerts;
 using HaActors.Host.Alerts;
 using HaActors.Net.Model.Alerts;
@@ -26,7 +27,7 @@ public sealed class AlertAudienceTests : AlertScenario
 
         Assert.Empty(LabelsOf("pager"));
         Assert.Equal(["WARNING", "RESOLVED"], LabelsOf("customer"));
-        Assert.Empty(AlertCommands.ListRows([], Table, Cluster.ListTargets()));
+        Assert.Empty(AlertCommands.ListRows([], Table, Cluster.ListTargets(), Audience.Operator));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using HaActors.Actors.Model;
 using HaActors.Actors.Model.Alerts;
 using HaActors.Host.Alerts;
 using HaActors.Host.State;
@@ -22,7 +23,8 @@ public sealed class AlertOutboxTests : AlertScenario
         Cluster.Accepts = (_, _) => false;
         Run(60, Outage);
         Assert.StartsWith("cannot send alerts by webhook: refused", Assert.Single(Cluster.Running["h1"].Problems.Current).Text);
-        Assert.Equal("webhook", Assert.Single(AlertCommands.ListRows([Outage], Table, Cluster.ListTargets())).Undelivered);
+        var rows = AlertCommands.ListRows([Outage], Table, Cluster.ListTargets(), Audience.Operator);
+        Assert.Equal("webhook", Assert.Single(rows).Undelivered);
         Cluster.Stop("h1");
         Cluster.Stop("h2");
 

@@ -1,4 +1,5 @@
 using HaActors.Actors.Findings;
+using HaActors.Actors.Model;
 using HaActors.Host.Alerts;
 using HaActors.Net.Model.Alerts;
 using HaActors.Net.Status;
@@ -289,7 +290,8 @@ public sealed class IncidentTrackerTests : AlertScenario
         AddNotice("h2", "h2 took over");
 
         Run(300, Outage);
-        var rows = AlertCommands.ListRows([Outage], Table, Cluster.ListTargets()).Select(row => $"{row.State} {row.Text}").ToList();
+        var rows = AlertCommands.ListRows([Outage], Table, Cluster.ListTargets(), Audience.Operator)
+            .Select(row => $"{row.State} {row.Text}").ToList();
         Run(900);
 
         Assert.Equal(["silenced a is down", "silence all alerts"], rows);

@@ -92,7 +92,8 @@ public sealed class CacheConsoleTests : IDisposable
 
         Assert.Equal<string>(["h3"], result.Unreached);
         Assert.IsType<CacheMessages.Purge>(Take());
-        Assert.Equal(new EventMessages.CommandExecuted("cache", "purged a URL of a.example, by pbm"), Take());
+        const string Text = "purged a URL of a.example";
+        Assert.Equal(new EventMessages.CommandExecuted("cache", $"{Text}, by pbm", $"{Text}, by an operator"), Take());
     }
 
     private object? Take() => _received.TryTake(out var message, TestTimeout) ? message : null;

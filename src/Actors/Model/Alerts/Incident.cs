@@ -63,6 +63,10 @@ public sealed record Incident(IncidentKind Kind, string Key, string Node, long S
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CauseLayout? Layout { get; init; }
 
+    /// <summary>The cause with what viewers may not see, such as a request's path or an issuer. Null if there is no such part.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? OperatorCause { get; init; }
+
     public bool IsOpen { get; init; }
 
     /// <summary>For an open run, when the node was last known to run. 0 for another open entry.</summary>
@@ -92,6 +96,13 @@ public sealed record Incident(IncidentKind Kind, string Key, string Node, long S
     public static Incident At(IncidentKind kind, string key, string node, long time, string text, IEnumerable<string> affected) =>
         new Incident(kind, key, node, time, text) { End = time, Nodes = [node] }
             .WithSpans(affected.Distinct().Select(name => new IncidentSpan(name, time, time)));
+
+    /// <summary>Returns the entry with the cause for an audience. It is for display, and must not be stored.</summary>
+    public Incident For(Audience audience)
+    {
+        var minAudience = Kind == IncidentKind.Edit ? Audience.Token : Audience.Operator;
+        return OperatorCause is null || audience < minAudience ? this : this with { Cause = OperatorCause };
+    }
 
     /// <summary>False for a damaged entry from a file or a peer.</summary>
     public bool IsValid()

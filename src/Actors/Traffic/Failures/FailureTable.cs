@@ -29,7 +29,10 @@ internal sealed class FailureTable(string self, TimeProvider time)
             key,
             reason,
             kind.IsWaiting ? failures.Count : (previous?.Count ?? 0) + failures.Count,
-            [request, .. previous?.Latest.Take(MaxRequestsPerGroup - 1) ?? []]);
+            [request, .. previous?.Latest.Take(MaxRequestsPerGroup - 1) ?? []])
+        {
+            PublicReason = kind.Explain().Reason,
+        };
         Merge(group);
         return group;
     }

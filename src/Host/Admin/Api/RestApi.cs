@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using Akka.Actor;
+using HaActors.Actors.Model;
 using HaActors.Config;
 using HaActors.Config.Nodes;
 using HaActors.Host.Admin.Management;
@@ -87,7 +88,8 @@ internal sealed class RestApi(IReadOnlyList<PbmCommand> commands, Func<ManagedNo
             throw new ApiException(Status403Forbidden, $"{command} from another machine needs TLS; set ha.admin.http.certificate");
 
         var node = currentNode() ?? throw new ApiException(Status503ServiceUnavailable, "this node is not in service yet");
-        return node with { Origin = new CommandOrigin($"token {token.Name} from {address}", IsAuthenticated: true) };
+        var audience = token.Level < PbmLevel.Operator ? Audience.Token : Audience.Operator;
+        return node with { Origin = new($"token {token.Name} from {address}", IsAuthenticated: true) { Audience = new(audience) } };
     }
 
     /// <summary>Puts the warning of a result into a header, because the body is JSON.</summary>

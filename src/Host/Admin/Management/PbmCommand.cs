@@ -1,5 +1,6 @@
 using Akka.Actor;
 using HaActors.Actors.Alerts;
+using HaActors.Actors.Model;
 using HaActors.Config;
 using HaActors.Host.Admin.Maintenance;
 using HaActors.Host.Commands;
@@ -34,9 +35,6 @@ internal sealed record PbmCommand(
 
     /// <summary>Reads all rows of a <c>show</c> command. At level user, that makes the table a status page.</summary>
     public Func<NodeConsole, RowFormat, Task<CommandResult>>? ReadTable { get; init; }
-
-    /// <summary>Replaces <see cref="ReadTable"/> for the pages' read-only users, if they may not see all of it.</summary>
-    public Func<NodeConsole, RowFormat, Task<CommandResult>>? ReadPublicTable { get; init; }
 
     /// <summary>Offers the command to the live page: a change as <c>POST /order/NAME</c>, a query as <c>GET /NAME.json</c>.</summary>
     public string? PageName { get; init; }
@@ -73,12 +71,10 @@ internal sealed record PbmCommand(
         var repeated = Arguments.Where(argument => argument.IsRepeatable).ToDictionary(
             argument => argument.Name,
             argument => switches.Where(given => argument.Switches.Contains(given.Switch)).Select(given => given.Value).ToArray());
-        var run = new Invocation(node, values, line => progress(node.Origin.Redact(line)), disconnected) { Repeated = repeated };
-        var result = await InvokeAsync(run);
-        var text = node.Origin.Redact(result.Text);
+        var result = await InvokeAsync(new Invocation(node, values, progress, disconnected) { Repeated = repeated });
 
         // Without the cells, pbm prints the text, which has all columns.
-        return isWide || text != result.Text ? result with { Text = text, Table = null } : result;
+        return isWide ? result with { Table = null } : result;
     }
 
     /// <summary>Calls the handler and converts an exception to a failed result.</summary>
@@ -135,10 +131,8 @@ internal sealed record CommandOrigin(string Issuer, bool IsAuthenticated = false
     /// <summary>True if the kernel has identified it as root or the node's own account.</summary>
     public bool IsOwner { get; init; }
 
-    /// <summary>True for a reader without a login or a local account. It is lazy, because identifying a TCP client is slow.</summary>
-    public Lazy<bool> IsViewer { get; init; } = new(value: false);
-
-    public string Redact(string text) => ViewerText.Hide(text) is var shown && shown != text && IsViewer.Value ? shown : text;
+    /// <summary>Null for that of the console. It is lazy, because identifying a TCP client is slow.</summary>
+    public Lazy<Audience>? Audience { get; init; }
 }
 
 /// <summary>One run of a command.</summary>
@@ -149,7 +143,7 @@ internal sealed record Invocation(
     public Dictionary<string, string[]> Repeated { get; init; } = [];
 
     /// <summary>A console that attributes changes to the client that sent the command.</summary>
-    public NodeConsole Console => Node.Console.WithIssuer(Node.Origin.Issuer);
+    public NodeConsole Console => Node.Console.WithIssuer(Node.Origin.Issuer, Node.Origin.Audience);
 
     public MaintenanceConsole Maintenance => new(Console, Node.Origin.IsInteractive, Progress, Disconnected);
 

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Threading.Channels;
+using HaActors.Actors.Model;
 using HaActors.Host.Commands;
 using HaActors.PbmProtocol;
 
@@ -160,7 +161,7 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
         {
             IsInteractive = request.IsInteractive,
             IsOwner = _isOwner,
-            IsViewer = new(() => server.Access.IsViewer(socket)),
+            Audience = new(() => server.Access.IsViewer(socket) ? Audience.Viewer : Audience.Operator),
         };
         var node = server.Node with { Origin = origin };
         var result = await command.RunAsync(

@@ -53,18 +53,14 @@ internal sealed record Table<TReply, TRow>(Func<NodeConsole, Task<TReply>> Query
         {
             RowType = typeof(TRow),
             ReadTable = (node, format) => ReadAsync(node, palette, name: "", format),
-            ReadPublicTable = Redact is null ? null : (node, format) => ForViewers().ReadAsync(node, palette, name: "", format),
         };
 
         Task<CommandResult> Run(Invocation run)
         {
-            var table = Redact is not null && run.Node.Origin.IsViewer.Value ? ForViewers() : this;
             var name = filter is null ? "" : run[filter.Name];
-            return run.Console.ExecuteAsync(run.Output, format => table.ReadAsync(run.Console, palette, name, format));
+            return run.Console.ExecuteAsync(run.Output, format => ReadAsync(run.Console, palette, name, format));
         }
     }
-
-    private Table<TReply, TRow> ForViewers() => this with { RowsOf = reply => RowsOf(reply).Select(Redact!) };
 
     private async Task<CommandResult> ReadAsync(NodeConsole node, string palette, string name, RowFormat format)
     {
@@ -74,6 +70,8 @@ internal sealed record Table<TReply, TRow>(Func<NodeConsole, Task<TReply>> Query
 
         var reply = await Query(node);
         var rows = RowsOf(reply).Where(row => name.Length == 0 || (backends?.Contains(BackendOf!(row)) ?? NameOf!(row) == name)).ToList();
+        if (Redact is not null && node.Audience == Audience.Viewer)
+            rows = [.. rows.Select(Redact)];
         if (rows.Count == 0 && name.Length > 0 && NameOf is not null)
             return new CommandResult(false, $"{PrintableText.From(name)}: no such {palette}; haactors {palette} show lists them");
 

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using HaActors.Actors.Model;
 using HaActors.Config;
 using HaActors.Host.Admin.Management;
 using HaActors.PbmProtocol;
@@ -50,7 +51,7 @@ internal sealed class PaletteActor : CommandHandlerActor
             return;
         }
 
-        var origin = _node.Origin with { IsViewer = new(() => IsViewer(caller.Value)) };
+        var origin = _node.Origin with { Audience = new(() => IsViewer(caller.Value) ? Audience.Viewer : Audience.Operator) };
         var switches = request.Arguments.Select(given => (given.Item1, given.Item2));
         var node = _node with { Origin = origin };
         command.RunAsync(node, switches, line => client.Tell(new CommandResponse(line, false)), _disconnected.Token).PipeTo(

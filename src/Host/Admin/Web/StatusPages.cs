@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using HaActors.Actors.Admin;
 using HaActors.Actors.Alerts;
+using HaActors.Actors.Model;
 using HaActors.Config;
 using HaActors.Host.Admin.Api;
 using HaActors.Host.Admin.Management;
@@ -243,10 +244,12 @@ internal sealed partial class StatusPages : IAsyncDisposable
     private void MapLivePage(WebApplication app, TrafficHistory history)
     {
         var guard = new CsrfGuard(_node);
-        var stream = new LiveStream(_node, new LiveFeed(() => _console, history, TimeProvider.System), guard, _tally);
+        var stream = new LiveStream(_node, CreateFeed(Audience.Operator), CreateFeed(Audience.Viewer), guard, _tally);
         PageFiles.MapEndpoints(app, () => _console is not null, ServePageAsync);
         app.MapGet("/live", context => stream.SendAsync(context, context.Features.Get<WebAccess>()!.Revoked));
         new PageCommands(() => _console, () => Alerts, guard, _tally).MapEndpoints(app);
+
+        LiveFeed CreateFeed(Audience audience) => new(() => _console?.For(audience), history, TimeProvider.System);
     }
 
     private void UseCertificate(StatusPageSettings settings) =>
@@ -330,10 +333,8 @@ internal sealed partial class StatusPages : IAsyncDisposable
 
     private async Task<CommandResult> ShowAsync(HttpContext context, PbmCommand table, RowFormat format)
     {
-        var isViewer = !context.User.IsInRole(PageAuthentication.Operator);
-        var read = (isViewer ? table.ReadPublicTable : null) ?? table.ReadTable!;
-        var result = _console is { } console ? await console.ExecuteAsync(() => read(console, format)) : NotInService;
-        return isViewer ? result with { Text = ViewerText.Hide(result.Text) } : result;
+        var console = _console?.For(PageAuthentication.AudienceOf(context));
+        return console is null ? NotInService : await console.ExecuteAsync(() => table.ReadTable!(console, format));
     }
 
     /// <summary>Keeps the web server from handling process signals, which belong to the node.</summary>

@@ -124,7 +124,7 @@ public sealed class PalettesTests : IDisposable
 
         object? NextReceived() => state.Received.TryTake(out var message, TestTimeout) ? message : null;
         Assert.IsAssignableFrom<INodeQuery>(NextReceived());
-        Assert.Equal(new EventMessages.CommandExecuted(subject, text), NextReceived());
+        Assert.Equal(new EventMessages.CommandExecuted(subject, text, text.Replace("by pbm", "by an operator")), NextReceived());
         Assert.IsType<AdminMessages.ReleaseVip>(NextReceived());
     }
 

@@ -1,4 +1,5 @@
 using HaActors.Actors.Model;
+using HaActors.Actors.Model.Alerts;
 using HaActors.Host.Rollout;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
@@ -59,7 +60,25 @@ public sealed class FailingSiteTests
             node.Pipeline.Monitor.AddFailures([new(kind, 1, "", $"POST {request}")]);
 
         Browse(node, 60, 10, turn => turn % 5 == 0);
-        Assert.EndsWith("(shop.test degraded): 20% got status 500 on h1, most often for POST /checkout", node.Status.Findings[0].Text);
+        const string Public = "(shop.test degraded): 20% got status 500 on h1";
+        Assert.EndsWith($"{Public}, most often for POST /checkout", node.Status.For(Audience.Operator).Findings[0].Text);
+        Assert.EndsWith(Public, node.Status.For(Audience.Viewer).Findings[0].Text);
+        Assert.EndsWith(Public, node.Status.For(Audience.Token).Findings[0].Text);
+    });
+
+    [Fact]
+    public Task Alert_has_the_worst_path_but_the_incident_keeps_it_from_viewers() => Task.Run(() =>
+    {
+        var node = Create();
+        var kind = new FailureKind("www", Site, "", 500, SessionOutcome.ServerClosed, IsDenied: false);
+
+        node.Pipeline.Monitor.AddFailures(Enumerable.Repeat(new FailureCount(kind, 1, "", "POST /checkout"), 3));
+        Browse(node, 120, 10, turn => turn % 5 == 0);
+
+        Assert.EndsWith("POST /checkout", Assert.Single(Assert.Single(node.Messages).Entries).Text);
+        var incident = Assert.Single(node.Pipeline.History.Incidents, each => each.Kind == IncidentKind.Warning);
+        Assert.EndsWith("POST /checkout", incident.For(Audience.Operator).Cause);
+        Assert.EndsWith("got status 500 on h1", incident.For(Audience.Viewer).Cause);
     });
 
     [Fact]

@@ -72,7 +72,7 @@ public sealed class StatsSocketCommandsTests : IDisposable
         foreach (var subject in new[] { "app/s1", "www" })
         {
             Assert.True(_node.Events.TryTake(out var logged, TimeSpan.FromSeconds(20)));
-            Assert.Equal(new EventMessages.CommandExecuted(subject, "said, by HAProxy's socket"), logged);
+            Assert.Equal(new EventMessages.CommandExecuted(subject, "said, by HAProxy's socket", "said, by an operator"), logged);
         }
     }
 

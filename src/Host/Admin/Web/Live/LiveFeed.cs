@@ -5,7 +5,7 @@ using HaActors.Host.Commands;
 namespace HaActors.Host.Admin.Web.Live;
 
 /// <summary>
-/// Polls the cluster state for all viewers of the live page, and only while there are viewers. It polls once a second, or less often if
+/// Polls the cluster state for one audience of the live page, and only while it has viewers. It polls once a second, or less often if
 /// polls are slow. Thread-safe.
 /// </summary>
 /// <param name="console">Returns null while the node is not in service.</param>

@@ -39,7 +39,7 @@ internal sealed record LiveState(
             var (events, cursor) = await EventsAsync(console, before.Cursor);
             var certificates = await console.Ask<AdminMessages.CertificateTable>(AdminMessages.GetCertificates.Instance);
             var sites = console.Settings.Sites;
-            var status = StatusReport.Evaluate(Observations.From(overview) with { Certificates = certificates });
+            var status = StatusReport.Evaluate(Observations.From(overview) with { Certificates = certificates }).For(console.Audience);
             var service = status.Observations.Service;
             var silences = await console.Ask<IncidentMessages.SilenceList>(new IncidentMessages.GetSilences());
             var header = SilencedFindings.Demote(status, silences.Entries.Select(entry => entry.Text).ToHashSet());
@@ -117,9 +117,9 @@ internal sealed record LiveState(
     /// <summary>Reads the events since the last poll, or all of them if the node's event log has restarted.</summary>
     private static async Task<(ImmutableArray<EventMessages.EventRow> Rows, long Cursor)> EventsAsync(NodeConsole console, long after)
     {
-        var table = await console.Ask<EventMessages.EventTable>(new EventMessages.GetEvents(EventsAtStart, "", after));
+        var table = await console.Ask<EventMessages.EventTable>(new EventMessages.GetEvents(EventsAtStart, "", after, console.Audience));
         if (table.Cursor < after)
-            table = await console.Ask<EventMessages.EventTable>(new EventMessages.GetEvents(EventsAtStart, "", 0));
+            table = await console.Ask<EventMessages.EventTable>(new EventMessages.GetEvents(EventsAtStart, "", 0, console.Audience));
         return (table.Rows, table.Cursor);
     }
 }

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using HaActors.Actors.Admin;
-using HaActors.Host.Commands;
 using Microsoft.AspNetCore.Http;
 
 namespace HaActors.Host.Admin.Web.Live;
@@ -11,12 +10,12 @@ namespace HaActors.Host.Admin.Web.Live;
 /// Streams updates to a viewer of the live page as server-sent events (HTML standard, section 9.2), until the viewer disconnects or the
 /// node stops.
 /// </summary>
-internal sealed class LiveStream(string node, LiveFeed feed, CsrfGuard guard, EventTally tally)
+internal sealed class LiveStream(string node, LiveFeed operators, LiveFeed viewers, CsrfGuard guard, EventTally tally)
 {
     /// <param name="stop">Signaled when the logins change or the node stops.</param>
     public async Task SendAsync(HttpContext context, CancellationToken stop)
     {
-        if (feed.Viewers >= LiveFeed.MaxViewers)
+        if (operators.Viewers + viewers.Viewers >= LiveFeed.MaxViewers)
         {
             tally.Increment("pages", "refused", "too many viewers");
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
@@ -25,7 +24,7 @@ internal sealed class LiveStream(string node, LiveFeed feed, CsrfGuard guard, Ev
         }
 
         var hello = new { node, user = CsrfGuard.UserOf(context), token = guard.IssueToken(context) };
-        var isOperator = context.User.IsInRole(PageAuthentication.Operator);
+        var feed = context.User.IsInRole(PageAuthentication.Operator) ? operators : viewers;
         context.Response.ContentType = "text/event-stream";
         context.Response.Headers.CacheControl = "no-store";
         // Turns off buffering in an nginx reverse proxy.
@@ -35,7 +34,7 @@ internal sealed class LiveStream(string node, LiveFeed feed, CsrfGuard guard, Ev
         {
             await SendAsync(context, "hello", JsonSerializer.SerializeToUtf8Bytes(hello), end.Token);
             await foreach (var (name, json) in feed.FollowAsync(end.Token))
-                await SendAsync(context, name, isOperator ? json : ViewerText.Hide(json), end.Token);
+                await SendAsync(context, name, json, end.Token);
         }
         catch (OperationCanceledException)
         {

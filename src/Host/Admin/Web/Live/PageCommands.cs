@@ -37,7 +37,7 @@ internal sealed partial class PageCommands(Func<NodeConsole?> console, Func<Aler
         context, node => node.ExecuteAsync(() => PageHistory.ReadAsync(node, coversMonth: GetQueryValue(context, "period") == "month")));
 
     private Task ServeErrorsAsync(HttpContext context) => RespondAsync(context, node =>
-        new ErrorConsole(node, showsPaths: context.User.IsInRole(PageAuthentication.Operator)).ShowAsync(
+        new ErrorConsole(node).ShowAsync(
             GetQueryValue(context, "site"),
             GetQueryValue(context, "frontend"),
             GetQueryValue(context, "backend"),
@@ -109,10 +109,10 @@ internal sealed partial class PageCommands(Func<NodeConsole?> console, Func<Aler
 
     private async Task RespondAsync(HttpContext context, Func<NodeConsole, Task<CommandResult>> query)
     {
-        var result = console() is { } node ? await query(node) : new CommandResult(false, "this node is not in service yet");
+        var node = console()?.For(PageAuthentication.AudienceOf(context));
+        var result = node is null ? new CommandResult(false, "this node is not in service yet") : await query(node);
         RestApi.AddWarning(context.Response, result);
-        var text = context.User.IsInRole(PageAuthentication.Operator) ? result.Text : ViewerText.Hide(result.Text);
-        await WriteResponseAsync(context, result.Ok ? StatusCodes.Status200OK : StatusCodes.Status409Conflict, text);
+        await WriteResponseAsync(context, result.Ok ? StatusCodes.Status200OK : StatusCodes.Status409Conflict, result.Text);
     }
 
     private static async Task WriteResponseAsync(HttpContext context, int status, string text)

@@ -18,7 +18,7 @@ internal sealed record PageHistory(
 
     public static async Task<CommandResult> ReadAsync(NodeConsole console, bool coversMonth)
     {
-        var history = await console.GetHistoryAsync();
+        var history = await console.GetHistoryAsync(console.Audience);
         var silences = await console.Ask<IncidentMessages.SilenceList>(new IncidentMessages.GetSilences());
         var strips = coversMonth ? AvailabilityStrips.OfMonth(history) : AvailabilityStrips.OfDay(history);
         var incidents = new IncidentRows(history, "");

@@ -46,7 +46,7 @@ public sealed class PageCommandTests : IAsyncLifetime
         var (status, text) = await SendCommandAsync(Move, await TokenAsync());
         Assert.Equal((HttpStatusCode.OK, "done"), (status, text));
         Assert.Equal(new AdminMessages.MoveVip("web", "h2"), NextReceived());
-        Assert.Equal(new EventMessages.CommandExecuted("web", "done, by alice from 127.0.0.1"), NextReceived());
+        Assert.Equal(new EventMessages.CommandExecuted("web", "done, by alice from 127.0.0.1", "done, by an operator"), NextReceived());
     }
 
     [Theory]
