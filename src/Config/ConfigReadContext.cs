@@ -65,9 +65,6 @@ internal sealed class ConfigReadContext
     /// <summary>The <c>key</c> of sites, by the file of their certificate.</summary>
     public Dictionary<string, ConfigScalar> SiteKeyFiles { get; } = [];
 
-    /// <summary>The PEM text of each <c>acme.ca-file</c>. All sites may inherit one value, and parsing it takes a millisecond.</summary>
-    public Dictionary<ConfigScalar, string> AcmeRoots { get; } = [];
-
     /// <summary>The files of revocation lists that were read, by path.</summary>
     public Dictionary<string, RevocationFile> RevocationFiles { get; } = [];
 

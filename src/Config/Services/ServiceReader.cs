@@ -117,11 +117,7 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
     }
 
     /// <summary>Returns null if the service admits every client.</summary>
-    private NetworkList? ReadAllowed()
-    {
-        var networks = NetworkListReader.ReadAccessList(_section, "allow");
-        return networks?.Join().Where(network => network.PrefixLength == 0).Distinct().Count() == 2 ? null : networks;
-    }
+    private NetworkList? ReadAllowed() => NetworkListReader.ReadAccessList(_section, "allow") is { HasAll: false } list ? list : null;
 
     private bool SuitsKernel(ServiceProtocol protocol)
     {

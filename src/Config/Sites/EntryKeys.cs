@@ -7,12 +7,7 @@ namespace HaActors.Config.Sites;
 /// <summary>Selects the keys that a site or path has written, by their rows in <see cref="SiteKeys"/>.</summary>
 internal static class EntryKeys
 {
-    public static ImmutableArray<EntryKey> List(ConfigObject block) =>
-    [
-        .. from name in ListNames(block)
-           where MergeOf(name) != KeyMerge.None
-           select new EntryKey(name, ScopeOf(name, RouteReader.HasTarget(block))),
-    ];
+    public static ImmutableArray<string> List(ConfigObject block) => [.. ListNames(block).Where(name => MergeOf(name) != KeyMerge.None)];
 
     /// <summary>Returns the keys that become settings of a backend.</summary>
     /// <param name="mergesCompression">False if <c>compress</c> can be left to the proxy.</param>
@@ -56,14 +51,6 @@ internal static class EntryKeys
 
     // An unknown key is kept, so that the reader reports it.
     private static KeyMerge MergeOf(string name) => SiteKeys.Find(name)?.Merge ?? KeyMerge.PerTarget;
-
-    private static KeyScope ScopeOf(string name, bool hasTarget) => MergeOf(name) switch
-    {
-        KeyMerge.Target => KeyScope.Target,
-        KeyMerge.AddsUp => KeyScope.AddsUp,
-        KeyMerge.PerTarget when hasTarget => KeyScope.TargetOption,
-        _ => KeyScope.LastWins,
-    };
 
     private static IEnumerable<string> ListNames(ConfigObject block) => block.Fields.SelectMany(field =>
         field.Value is ConfigObject { Fields.IsEmpty: false } inner && MergeOf(field.Key) is not (KeyMerge.None or KeyMerge.Target)

@@ -83,10 +83,7 @@ internal sealed partial class RouteReader(
     /// <param name="before">This route, or the result of the entries that apply before this one.</param>
     /// <param name="keys">Those of all these entries.</param>
     public RouteReader MergeWith(RouteReader before, RouteReader entry, ConfigObject keys) =>
-        new(host, new PathKey($"{before.Path.Text} {entry.Path.Text}"), keys, section.DefaultsFor(keys), cookies, this)
-        {
-            Role = PathRole.Merged,
-        };
+        new(host, new($"{before.Path.Text} {entry.Path.Text}"), keys, section.DefaultsFor(keys), cookies, this) { Role = PathRole.Merged };
 
     /// <summary>False for a key that needs another kind of target.</summary>
     public bool Accepts(string name) =>

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using HaActors.Config.Values;
 using HaActors.Net.Certificates;
+using HaActors.Net.Files;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 
@@ -119,12 +120,9 @@ internal static partial class AcmeReader
     {
         if (section.GetScalar("ca-file") is not { Text.Length: > 0 } file)
             return "";
-        if (section.Reading.AcmeRoots.TryGetValue(file, out var known))
-            return known;
-        if (PemFile.ReadCertificates(section.Reading, file) is not { } roots)
-            return "";
         section.Reading.RecordFile(file.Path, file.Text);
-        return section.Reading.AcmeRoots[file] = roots.ExportCertificatePems();
+        // All sites may inherit one value, and parsing it takes a millisecond.
+        return ListScope.Once(file, () => PemFile.ReadCertificates(section.Reading, file)?.ExportCertificatePems() ?? "");
     }
 
     // The last label starts with a letter, which excludes IPv4 addresses.

@@ -18,36 +18,24 @@ internal static class ExpandCommand
         if (result.Settings is null)
             return ExitStatus.BadConfiguration;
         var services = result.Settings.Services;
-        var frontends = services.Frontends.Where(frontend => frontend.Http is { Sites.IsEmpty: false }).Select(frontend => frontend.Name);
-        var backends = services.Backends.Where(backend => backend.Http.Route is not null).Select(backend => backend.Name);
-        Write("ha.frontends", MarkIncomplete(result.Expanded!.Value.Find(["ha", "frontends"]), frontends), "", output);
-        Write("ha.backends", MarkIncomplete(result.Expanded.Value.Find(["ha", "backends"]), backends), "", output);
+        var frontends = services.Frontends.Where(each => each.Http is { Sites.IsEmpty: false }).Select(each => $"ha.frontends.{each.Name}");
+        var backends = services.Backends.Where(each => each.Http.Route is not null).Select(each => $"ha.backends.{each.Name}");
+        foreach (var key in new[] { "frontends", "backends" })
+            Write($"ha.{key}", result.Expanded!.Value.Find(["ha", key]), "", output, [.. frontends, .. backends]);
         return ExitStatus.Success;
     }
 
-    // The proxy applies the routes and guards of sites itself. Without this key, the output would run, and admit everybody.
-    private static ConfigObject? MarkIncomplete(ConfigValue? entries, IEnumerable<string> names)
-    {
-        if (entries is not ConfigObject block)
-            return null;
-        var marked = BlockBuilder.From(block);
-        foreach (var name in names)
-        {
-            var mark = new BlockBuilder(block).Set(KeyAdvice.IncompleteKey, "lacks the routes and access rules of ha.sites").Build();
-            marked.Set(name, BlockBuilder.Merge(mark, block.Find(name)));
-        }
-
-        return marked.Build();
-    }
-
-    private static void Write(string key, ConfigValue? value, string indent, TextWriter output)
+    /// <param name="ofSites">The paths of the entries of sites. Unmarked, these would run, but without their guards.</param>
+    private static void Write(string key, ConfigValue? value, string indent, TextWriter output, HashSet<string> ofSites)
     {
         switch (value)
         {
             case ConfigObject block:
                 output.WriteLine($"{indent}{key} {{");
+                if (ofSites.Contains(block.Path))
+                    output.WriteLine($"{indent}  {KeyAdvice.IncompleteKey} = \"lacks the routes and access rules of ha.sites\"");
                 foreach (var (name, field) in block.Fields)
-                    Write(Names.IsEntryName(name) ? name : HoconText.Quote(name), field, $"{indent}  ", output);
+                    Write(Names.IsEntryName(name) ? name : HoconText.Quote(name), field, $"{indent}  ", output, ofSites);
                 output.WriteLine($"{indent}}}");
                 break;
             case ConfigList { Items.Length: > 1 } list:

@@ -11,6 +11,9 @@ public sealed record NetworkList(ImmutableArray<ImmutableArray<IPNetwork>> Parts
 
     public bool IsEmpty => Parts.IsEmpty;
 
+    /// <summary>True if it has both <c>0.0.0.0/0</c> and <c>::/0</c>. Reads the whole list.</summary>
+    public bool HasAll => Parts.SelectMany(part => part.Where(network => network.PrefixLength == 0)).Distinct().Count() == 2;
+
     /// <summary>Copies the networks if there are several parts.</summary>
     public ImmutableArray<IPNetwork> Join() => Parts is [var only] ? only : [.. Parts.SelectMany(part => part)];
 

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Net;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
@@ -34,6 +35,8 @@ public sealed class SettingsComparer
             _ when Fields.GetOrAdd(first.GetType(), FindFields) is { } fields => HaveEqualFields(first, second, fields),
             (Regex one, Regex other) => one.Options == other.Options && $"{one}" == $"{other}",
             (byte[] one, byte[] other) => one.AsSpan().SequenceEqual(other),
+            (IPNetwork[] one, IPNetwork[] other) => one.AsSpan().SequenceEqual(other),
+            (string[] one, string[] other) => one.AsSpan().SequenceEqual(other),
             (Array { Length: >= MinRememberedLength } one, Array other) => AreLongListsEqual(one, other),
             (IEnumerable one, IEnumerable other) => HaveEqualItems(one, other),
             _ => first.Equals(second),

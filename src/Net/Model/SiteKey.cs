@@ -35,15 +35,9 @@ public enum KeyPlace
     Anywhere,
     Site,
     Path,
-
-    /// <summary><c>to</c>, <c>to-nodes</c>, <c>php</c> or <c>fastcgi</c>.</summary>
-    WithServers,
-
-    /// <summary><c>root</c>, also beside servers.</summary>
-    WithFolder,
-
-    /// <summary><c>root</c>, alone or with <c>php</c>.</summary>
-    WithFolderOrPhp,
+    WithServers,        // to, to-nodes, php or fastcgi
+    WithFolder,         // root, also beside servers
+    WithFolderOrPhp,    // root, alone or with php
     WithOnlyFolder,
     WithPhp,
     WithFastCgi,

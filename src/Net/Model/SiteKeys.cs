@@ -78,19 +78,11 @@ public static class SiteKeys
     public static readonly ImmutableArray<SiteKey> OfBackend =
     [
         new("backend.rules", List, Anywhere, PerTarget) { Guard = GuardKinds.BackendRules },
-        new("backend.response-rules", List, Anywhere, PerTarget),
-        new("backend.acls", Block, Anywhere, PerTarget),
         new("backend.max-body-size", Value, Anywhere, PerRequest),
-        new("backend.compression", Block, Anywhere, PerBackend),
-        new("backend.request-buffer-size", Value, Anywhere, PerBackend),
-        new("backend.status-probe", Value, Anywhere, PerBackend),
-        new("backend.failing-percent", Value, Anywhere, PerBackend),
-        new("backend.cache", Block, Anywhere, PerBackend, OwnPool),
-        new("backend.timeout-server", Value, Anywhere, PerBackend, OwnPool),
-        new("backend.timeout-tunnel", Value, Anywhere, PerBackend, OwnPool),
-        .. from key in All
-           where key.Has(Copied) && key.Place == WithServers
-           select key with { Name = $"backend.{key.Name}", Place = Anywhere },
+        .. InBackend(PerTarget, KeyTraits.None, "response-rules", "acls"),
+        .. InBackend(PerBackend, KeyTraits.None, "compression", "request-buffer-size", "status-probe", "failing-percent"),
+        .. InBackend(PerBackend, OwnPool, "cache", "timeout-server", "timeout-tunnel"),
+        .. All.Where(key => key.Has(Copied) && key.Place == WithServers).SelectMany(key => InBackend(key.Merge, KeyTraits.None, key.Name)),
     ];
 
     private static readonly Dictionary<string, SiteKey> ByName = All.Concat(OfBackend).ToDictionary(key => key.Name);
@@ -103,4 +95,8 @@ public static class SiteKeys
 
     private static IEnumerable<SiteKey> OfSite(KeyType type, params string[] names) =>
         names.Select(name => new SiteKey(name, type, Site, KeyMerge.None));
+
+    // The backend validates the value, whatever its type is.
+    private static IEnumerable<SiteKey> InBackend(KeyMerge merge, KeyTraits traits, params string[] names) =>
+        names.Select(name => new SiteKey($"backend.{name}", Value, Anywhere, merge, traits));
 }

@@ -118,7 +118,7 @@ public sealed record SitePath(string Prefix, string Backend)
     public bool? IsLogged { get; init; }
 
     /// <summary>The keys that are written in the entry, such as <c>cache.enabled</c>.</summary>
-    public ImmutableArray<EntryKey> Keys { get; init; } = [];
+    public ImmutableArray<string> Keys { get; init; } = [];
 
     /// <summary>The backends of the parts whose keys this one already has, including its own.</summary>
     public ImmutableArray<string> Includes { get; init; } = [];
@@ -159,25 +159,6 @@ public enum GuardKinds
 
     /// <summary>The rules in <c>ha.backends</c> under the name of the entry's backend.</summary>
     NamedRules = 128,
-}
-
-/// <summary>A key that is written in a site or in an entry of its <c>paths</c>.</summary>
-public sealed record EntryKey(string Name, KeyScope Scope);
-
-/// <summary>The requests to which a key applies, among those that its entry matches.</summary>
-public enum KeyScope
-{
-    /// <summary>Those for which no later entry sets the key.</summary>
-    LastWins,
-
-    /// <summary>All.</summary>
-    AddsUp,
-
-    /// <summary>Those that go to the entry's own target.</summary>
-    Target,
-
-    /// <summary>Like <see cref="LastWins"/>, but not those of a pattern with another target that the entry does not enclose.</summary>
-    TargetOption,
 }
 
 /// <summary>The backend that replaces that of a <see cref="SitePath"/> if another entry changes its settings.</summary>

@@ -19,7 +19,7 @@ internal sealed class LoopPath : IPathGuard
         Backend = backend;
         Prefix = Encoding.ASCII.GetBytes(Patterns.PercentEncode(settings.Prefix));
         _loosePrefix = LoosePath.Write(Prefix, new byte[Prefix.Length + 1]).ToArray();
-        InheritsLogin = (settings.Guards & GuardKinds.Login) != 0 && !settings.Keys.Any(key => key.Name == "forward-auth");
+        InheritsLogin = (settings.Guards & GuardKinds.Login) != 0 && !settings.Keys.Contains("forward-auth");
         MayNameFiles = PageNames.MayBeIn(settings.Prefix);
         if (settings.Pattern is not { } pattern)
             return;

@@ -58,7 +58,7 @@ internal sealed class ListingResponder(EventLoop loop)
 
     /// <summary>True if a rewrite has led to a folder whose own entry has <c>listing = off</c>.</summary>
     private static bool IsTurnedOff(RequestContext request) =>
-        request.Paths.Additions.Find(entry => entry.Settings.Keys.Any(key => key.Name is "listing" or "backend.listing")) is { } entry
+        request.Paths.Additions.Find(entry => entry.Settings.Keys.Any(key => key is "listing" or "backend.listing")) is { } entry
         && !request.Paths.Entries.Contains(entry) && entry.Backend.Http?.Folder is not { HasListings: true };
 
     private static Refusal DescribeFailure(ListingKey key) => new(

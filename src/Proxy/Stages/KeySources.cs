@@ -14,7 +14,7 @@ internal static class KeySources
         Stack<string> steps = [];
         foreach (var entry in matches.Entries)
         {
-            var keys = entry.Settings.Keys.Where(key => Applies(entry, key, matches, decided)).Select(key => key.Name).ToList();
+            var keys = entry.Settings.Keys.Where(key => Applies(entry, key, matches, decided)).ToList();
             if (keys.Count > 0)
                 steps.Push($"{(entry == matches.Entries[^1] ? "the site" : entry.Settings.Prefix)} sets {string.Join(", ", keys)}");
         }
@@ -24,26 +24,26 @@ internal static class KeySources
     }
 
     /// <param name="decided">The keys that a later entry has supplied.</param>
-    private static bool Applies(LoopPath entry, EntryKey key, PathMatches matches, HashSet<string> decided)
+    private static bool Applies(LoopPath entry, string key, PathMatches matches, HashSet<string> decided)
     {
-        var declared = SiteKeys.Find(key.Name);
+        var declared = SiteKeys.Find(key);
         if (declared is { Guard: var kind and not GuardKinds.None })
         {
             if ((entry.Settings.Guards & kind) != 0)
                 return matches.HasGuard(entry, kind);
             if ((entry.Settings.Lifts & kind) != 0)
-                return decided.Add(key.Name);
+                return decided.Add(key);
         }
 
         if (matches.Selected!.Rules is not { ReachesServers: true } && declared?.Place == KeyPlace.WithServers)
             return false;
         var target = matches.Entries.First(each => each.Settings.Role == PathRole.Target);
-        return key.Scope switch
+        return declared?.Merge switch
         {
-            KeyScope.AddsUp => true,
-            KeyScope.Target => entry == target,
-            KeyScope.TargetOption => target.Includes(entry) && decided.Add(key.Name),
-            _ => decided.Add(key.Name),
+            KeyMerge.AddsUp => true,
+            KeyMerge.Target => entry == target,
+            KeyMerge.PerTarget when entry.Settings.Role == PathRole.Target => target.Includes(entry) && decided.Add(key),
+            _ => decided.Add(key),
         };
     }
 }
