@@ -18,7 +18,9 @@ install_full() {
         '/usr/sbin/php-fpm*=php-fpm' curl=curl pebble=pebble goaccess=goaccess strace=strace apprise=apprise \
         /usr/sbin/fcgiwrap=fcgiwrap /usr/lib/cgit/cgit.cgi=cgit /usr/sbin/rsyslogd=rsyslog wget=wget lftp=lftp \
         /usr/lib/python3/dist-packages/django/__init__.py=python3-django gunicorn=gunicorn \
-        /usr/share/nodejs/express/index.js=node-express \
+        /usr/share/nodejs/express/index.js=node-express puma=puma \
+        '/usr/share/rubygems-integration/all/gems/actionpack-*/lib/action_pack.rb=ruby-actionpack' \
+        /usr/lib/python3/dist-packages/rest_framework/__init__.py=python3-djangorestframework \
         caddy=caddy chromium=chromium /usr/share/keyrings/debian-archive-keyring.gpg=debian-archive-keyring || true
     "$root/tests/Lab/Platforms/quic-libraries.sh" </dev/null >&2 || say "the libraries for the HTTP/3 tests could not be installed"
     ! is_chosen Lab || "$root/tests/Lab/Platforms/oldest-nftables.sh" "$artifacts/oldest-nftables" </dev/null || true

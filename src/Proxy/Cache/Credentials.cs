@@ -33,7 +33,7 @@ internal static class Credentials
             return Audience.Authenticated;
         foreach (var word in name.SplitAny("-_."u8))
         {
-            if (NamesSecret(name[word]))
+            if (NamesSecret(name[word]) || (NamesUser(name[word]) && !DescribesBrowser(name)))
                 return IsListed(name, backend.Cache?.IgnoredHeaders, ignoresCase: true) ? Audience.Anonymous : Audience.Identified;
         }
 
@@ -69,6 +69,29 @@ internal static class Credentials
         'y' => EndsWith(word, "key"u8),
         _ => false,
     };
+
+    // An ending such as that of X-UserId or X-Username is left out.
+    private static bool NamesUser(ReadOnlySpan<byte> word)
+    {
+        if (EndsWith(word, "id"u8))
+            word = word[..^2];
+        else if (EndsWith(word, "name"u8))
+            word = word[..^4];
+        return word.Length >= 3 && (char)(word[^1] | 0x20) switch
+        {
+            'g' => Ascii.EqualsIgnoreCase(word, "org"u8),
+            'l' => EndsWith(word, "email"u8) || EndsWith(word, "principal"u8),
+            'n' => EndsWith(word, "organization"u8) || EndsWith(word, "organisation"u8),
+            'r' => EndsWith(word, "user"u8) || EndsWith(word, "customer"u8),
+            's' => EndsWith(word, "groups"u8),
+            't' => EndsWith(word, "tenant"u8) || EndsWith(word, "account"u8),
+            _ => false,
+        };
+    }
+
+    // Every browser sends User-Agent and Sec-Fetch-User.
+    private static bool DescribesBrowser(ReadOnlySpan<byte> name) =>
+        EndsWith(name, "agent"u8) || Ascii.EqualsIgnoreCase(name, "sec-fetch-user"u8);
 
     private static bool EndsWith(ReadOnlySpan<byte> word, ReadOnlySpan<byte> end) =>
         word.Length >= end.Length && Ascii.EqualsIgnoreCase(word[^end.Length..], end);

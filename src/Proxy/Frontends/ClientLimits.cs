@@ -192,7 +192,7 @@ internal sealed class ClientLimits
         public Limit(LimitTable table, bool isHttp, EventLoop loop)
         {
             (Table, Settings) = (table, table.Settings);
-            _when = Settings.When is null ? null : GuardCondition.Compile(Settings.When, loop.Rules, isException: false);
+            _when = Settings.When is null ? null : GuardCondition.Compile(Settings.When, loop.Rules, isException: false, isLimit: true);
             Key = Settings.Key.On == StickKey.Text ? new TextKey(Settings.Key.Name) : null;
             IsForRequests = isHttp && Settings.Count is not (LimitCount.OpenConnections or LimitCount.Connections);
             // A request limit whose action resets the connection is also checked at accept, unless it depends on the request's content.

@@ -78,6 +78,7 @@ internal sealed class LoopSite
 
         matches.Selected = SelectBackend(target!, matches);
         matches.RuleSource = FindRuleSource(matches);
+        matches.MayBeAsset = head.Method is RequestMethod.Get or RequestMethod.Head;
         NoteGuardsInRules(target!, matches);
         Guards.AddRequested(head.Normalized.HasDotSegments ? path : head.Path(bytes), path, matches);
         return matches.Selected;

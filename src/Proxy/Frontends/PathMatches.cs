@@ -29,6 +29,12 @@ internal sealed class PathMatches
     /// <summary>The entries that add their keys to <see cref="Longest"/>: those of the served file, then the patterns.</summary>
     public List<LoopPath> Additions { get; } = [];
 
+    /// <summary>True once a folder has proved to lack the requested file, so that an application routes the path.</summary>
+    public bool IsRoute { get; set; }
+
+    /// <summary>True for the methods with which a browser loads styles, scripts, images and fonts.</summary>
+    public bool MayBeAsset { get; set; }
+
     /// <summary>How many parts of the rules the request has passed.</summary>
     public int PassedParts { get; set; }
 
@@ -100,6 +106,7 @@ internal sealed class PathMatches
 
     public void Clear()
     {
+        IsRoute = false;
         if (Selected is null && _guards.Count + _limits.Count == 0)
             return;
         Selected = Longest = RuleSource = null;

@@ -11,6 +11,9 @@ namespace HaActors.Proxy.Frontends;
 /// <param name="buffer">Scratch space, one byte longer than the longest path.</param>
 internal sealed class SiteGuards(LoopPath[] paths, PathReadings readings, byte[] buffer)
 {
+    private const GuardKinds Liftable =
+        GuardKinds.Deny | GuardKinds.Allow | GuardKinds.Password | GuardKinds.Login | GuardKinds.BackendRules;
+
     private readonly LoopPath[] _restricted = Array.FindAll(paths[..^1], path => path.IsRestricted);
     private readonly bool _hasExemptions = paths[..^1].Any(path => path.Settings.Lifts != GuardKinds.None);
     private readonly List<LoopPath> _entries = [];
@@ -80,6 +83,15 @@ internal sealed class SiteGuards(LoopPath[] paths, PathReadings readings, byte[]
         AddFound(matches, ~GuardKinds.None);
     }
 
+    /// <summary>Adds those of a route's <see cref="StemNames"/>, once it is known that no file has its name.</summary>
+    public void AddStems(ReadOnlySpan<byte> sent, PathMatches matches)
+    {
+        _found.Clear();
+        readings.Load(sent);
+        FindStems(matches);
+        AddFound(matches, ~GuardKinds.None);
+    }
+
     /// <summary>True if an entry that does not enclose the pattern replaces or lifts the login that the pattern has inherited.</summary>
     private static bool HasOtherLogin(LoopPath pattern, List<LoopPath> entries)
     {
@@ -114,6 +126,35 @@ internal sealed class SiteGuards(LoopPath[] paths, PathReadings readings, byte[]
 
         if (matches.Selected is { Backend.Http.FallsBackToServers: true } selected)
             FindPages(selected, matches);
+        if (matches.IsRoute || matches.Selected is { Backend.Http: { HasContent: true, Folder: null } })
+            FindStems(matches);
+    }
+
+    /// <summary>Finds the entries that name the loaded path without its extension. A response stands only for its own name.</summary>
+    private void FindStems(PathMatches matches)
+    {
+        // PHP's scripts are files of the folder.
+        var except = matches.Selected is { Backend.Http.FallsBackToServers: true } ? StemKinds.None : StemKinds.Script;
+        foreach (var other in _restricted)
+        {
+            var keys = other.Settings;
+            if ((keys.Guards & GuardKinds.Response) != 0 || !readings.HasStemOf(other, except) || matches.Entries.Contains(other))
+                continue;
+            var isLimited = keys.HasRateLimit && (!matches.MayBeAsset || readings.HasStemOf(other, except | StemKinds.Asset));
+            _found.Add((other, keys.Guards & ~FindReplacedByName(), isLimited));
+        }
+    }
+
+    /// <summary>The guards that an entry for exactly the loaded path replaces, if that has an extension.</summary>
+    private GuardKinds FindReplacedByName()
+    {
+        foreach (var entry in paths)
+        {
+            if (!entry.IsPattern && readings.Sent.SequenceEqual(entry.Prefix) && StemNames.Measure(entry.Prefix) > 0)
+                return entry.Settings.Replaces & Liftable;
+        }
+
+        return GuardKinds.None;
     }
 
     /// <summary>Finds the entries that name the requested page differently on the same servers.</summary>
@@ -122,7 +163,7 @@ internal sealed class SiteGuards(LoopPath[] paths, PathReadings readings, byte[]
         foreach (var other in _restricted)
         {
             if (readings.HasPageOf(other) && !matches.Entries.Contains(other) && other.SharesContentWith(selected))
-                _found.Add((other, other.Settings.Guards, other.Settings.HasRateLimit));
+                _found.Add((other, other.Settings.Guards & ~FindReplacedByName(), other.Settings.HasRateLimit));
         }
     }
 

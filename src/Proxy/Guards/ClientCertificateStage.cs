@@ -18,8 +18,12 @@ internal sealed class ClientCertificateStage() : RequestStage("client-certificat
         for (var at = 0; at <= hosts.Length;)
         {
             var host = request.Head.NormalizeHost(HeaderItems.ReadNextItem(hosts, ref at), out var nameLength);
+            var policy = tls.PolicyFor(host[..nameLength]);
+            // A trusted proxy that connects without TLS counts as a client without a certificate.
+            if (request.Client is { ClientAuth: null, Visitor: not null } && !policy.IsRequired)
+                continue;
             // A browser that reused this connection for another host name retries on a new one (RFC 9110 section 15.5.20).
-            if (!tls.PolicyFor(host[..nameLength]).IsSatisfiedBy(request.Client.ClientAuth))
+            if (!policy.IsSatisfiedBy(request.Client.ClientAuth))
                 return request.Fail(421, "the host requires other client authentication than the TLS server name");
         }
 

@@ -58,6 +58,7 @@ internal sealed class ResourceGuards(EventLoop loop, RuleStage rules, RequestRep
         var hasRules = mayReplay && (LimitStage.FindTraits(request) & RuleTraits.PathGuard) != 0;
         if (request.Paths.Selected is null && !hasRules)
             return StageResult.Continue;
+        request.Paths.IsRoute = file is { Script: not null, Match: FileMatch.Fallback or FileMatch.ScriptWithPath };
         if (!FileNames.TryList(_names, request, file))
             return request.Fail(414, TooLong);
         if (request is { Site: { } site, Paths.Selected: not null })
@@ -67,7 +68,31 @@ internal sealed class ResourceGuards(EventLoop loop, RuleStage rules, RequestRep
             AddEntries(request, site);
         }
 
-        return Apply(request, hasRules);
+        var result = Apply(request, hasRules);
+        return result == StageResult.Continue && request.Paths.IsRoute ? CheckRoute(request) : result;
+    }
+
+    /// <summary>
+    /// Applies the guards of the path's <see cref="StemNames"/> to a request that its folder has left to an application. Without a folder,
+    /// they apply from the start.
+    /// </summary>
+    public StageResult CheckRoute(RequestContext request)
+    {
+        var traits = LimitStage.FindTraits(request);
+        if (request.Site is not { } site || (traits & ~RuleTraits.Rewrite) == 0)
+            return StageResult.Continue;
+        request.Paths.IsRoute = true;
+        var result = request.ChangesIfAny is { HasTarget: true } ? CheckRewrite(request, site, traits) : StageResult.Continue;
+        var view = request.View();
+        if (result != StageResult.Continue || !view.NormalizedPath.Contains((byte)'.'))
+            return result;
+        if (request.Paths.Selected is not null)
+            site.Guards.AddStems(view.Path, request.Paths);
+        _names.Clear();
+        if (!_names.TryAdd(new ResourceName(NameKind.Alias), view.Path))
+            return request.Fail(414, TooLong);
+        result = Apply(request, hasRules: false);
+        return result == StageResult.Continue && (traits & RuleTraits.PathGuard) != 0 ? Replay(request, _names[0], NameKind.Alias) : result;
     }
 
     private StageResult CheckRewrite(RequestContext request, LoopSite site, RuleTraits traits)
@@ -122,6 +147,8 @@ internal sealed class ResourceGuards(EventLoop loop, RuleStage rules, RequestRep
                 continue;
             if (name.IsOwn)
                 site.AddFile(_names[i], paths);
+            if (name.IsRoute)
+                site.Guards.AddStems(_names[i], paths);
             // The exemption of a URL does not open a file that merely stands in for it.
             if (name.Kind != NameKind.Alias)
                 site.Guards.AddExact(_names[i], paths.FindReplaced(), paths);

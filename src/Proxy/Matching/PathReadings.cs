@@ -26,11 +26,12 @@ internal enum ReadingKind : byte
 /// </summary>
 internal sealed class PathReadings
 {
-    // The path as sent, and for each of four spellings: itself, its loose form, and the routes of both.
-    private const int MaxCopies = 17;
+    // The path as sent and its stem, and for each of four spellings: itself, its loose form, and the routes of both.
+    private const int MaxCopies = 18;
 
     private readonly List<Reading> _readings = [];
     private readonly PageNames _pages = new();
+    private readonly StemNames _stems = new();
     private byte[] _text = [];
     private int _sentLength, _length;
 
@@ -53,6 +54,10 @@ internal sealed class PathReadings
     public bool HasPageOf<TGuard>(scoped in TGuard guard)
         where TGuard : IPathGuard, allows ref struct => _pages.IsAnyNamedBy(guard, _text);
 
+    /// <summary>True if a guard singles out one of the <see cref="StemNames"/> of any spelling.</summary>
+    public bool HasStemOf<TGuard>(scoped in TGuard guard, StemKinds except)
+        where TGuard : IPathGuard, allows ref struct => _stems.IsAnyNamedBy(guard, _text, except);
+
     /// <summary>Returns the length of the ending that a compressed copy has in addition to its original, or 0.</summary>
     public static int MeasureCoding(ReadOnlySpan<byte> path)
     {
@@ -70,11 +75,13 @@ internal sealed class PathReadings
             _text = new byte[BitOperations.RoundUpToPowerOf2((uint)(MaxCopies * (sent.Length + 2)))];
         _readings.Clear();
         _pages.Clear();
+        _stems.Clear();
         UriNormalizer.WithEscapeCase(sent, _text, isUpper: true);
         _sentLength = _length = sent.Length;
         if (sent is not [(byte)'/', ..])
             return;
         AddSpelling(sent, isOwn: true);
+        AddStemAsSent(sent);
         if (sent.Contains((byte)';'))
             AddSpelling(WriteWithoutParameters(sent));
         if (sent is not [_, (byte)'/' or (byte)'\\', ..])
@@ -112,6 +119,17 @@ internal sealed class PathReadings
         return Free[..length];
     }
 
+    // Rails finds the extension before it decodes the path, so an escaped slash or dot is a part of it.
+    private void AddStemAsSent(ReadOnlySpan<byte> sent)
+    {
+        if (StemNames.Measure(sent) is not (> 0 and var stem) || !sent[stem..].ContainsAny("%\\"u8))
+            return;
+        var length = LoosePath.Write(Free[..UriNormalizer.NormalizePath(sent[..stem], Free, out _)], Free).Length;
+        if (length > 0)
+            _stems.Add(_length..(_length + length), StemKinds.None);
+        _length += length;
+    }
+
     private void AddAfterHost(ReadOnlySpan<byte> host, int end) => AddSpelling(end < 0 ? "/"u8 : host[end..]);
 
     /// <param name="isOwn">True for the request's own path, which is not among its readings.</param>
@@ -142,12 +160,21 @@ internal sealed class PathReadings
         if (!path.Contains((byte)'.'))
             return;
         var original = path[..^MeasureCoding(path)];
+        _stems.AddStemOf(path, whole.Start);
         if (original.Length < path.Length)
+        {
             _readings.Add(alias with { Length = original.Length });
+            _stems.AddStemOf(original, whole.Start);
+        }
+
         if (original.EndsWith("/index.html"u8))
             AddWithAndWithoutSlash(alias with { Length = original.Length - "index.html".Length });
         if (ScriptPaths.MeasureScript(path) is > 0 and var script)
+        {
             _readings.Add(whole with { Length = script, Kind = ReadingKind.Script });
+            _stems.AddStemOf(path[..script], whole.Start, StemKinds.Script);
+        }
+
         if (FindIgnoringCase(path, "/index.php"u8) is not (>= 0 and var folder))
             return;
         // Symfony and Laravel remove the script's name even if no slash follows it.
@@ -155,6 +182,7 @@ internal sealed class PathReadings
         path[..(folder + 1)].CopyTo(Free);
         route.CopyTo(Free[(folder + 1)..]);
         var reading = new Reading(_length, folder + 1 + route.Length, ReadingKind.Route, whole.IsLoose);
+        _stems.AddStemOf(Free[..reading.Length], reading.Start);
         _length += reading.Length;
         AddWithAndWithoutSlash(reading);
     }

@@ -12,7 +12,7 @@ internal interface IPipelineClient : IRuleClient
     LimitDecision LimitDecision { get; }
 
     /// <summary>Null unless the request comes from a trusted proxy.</summary>
-    Visitor? Visitor { get; }
+    Visitor? Visitor { get; set; }
 
     /// <summary>How the client was authenticated in the TLS handshake; null without TLS.</summary>
     ClientAuthPolicy? ClientAuth { get; }

@@ -116,6 +116,9 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
 
     public bool IsForServers => (BackendRules ?? (Rules.Backend as LoopBackend)?.Http) is { FallsBackToServers: true };
 
+    public bool IsRoute =>
+        (Original ?? this).Paths.IsRoute || (BackendRules ?? (Rules.Backend as LoopBackend)?.Http) is { HasContent: true, Folder: null };
+
     public string? BackendName => Backend?.Name;
 
     public string? ServerName { get; set; }

@@ -21,6 +21,7 @@ internal sealed class ConnectionRules
         _readsRequest = [.. leaves.Select(rule => rule.Any(leaf => leaf is HttpCondition.FirstRequest { Test: not null }))];
         _firstDeferred = leaves.TakeWhile(rule => frontend.Tls is null || !rule.Any(leaf => leaf is HttpCondition.Content)).Count();
         var all = leaves.SelectMany(rule => rule).ToArray();
+        TestsPort = all.Any(leaf => leaf is HttpCondition.Port);
         if (all.OfType<HttpCondition.Content>().ToArray() is [_, ..] content)
             Inspector = new ContentInspector(content, environment.InspectedRequest);
         NeedsServerName = (Inspector is not null && !HasDeferredRules)
@@ -38,6 +39,9 @@ internal sealed class ConnectionRules
 
     /// <summary>True if a rule tests the client's first bytes, such as the server name in the ClientHello.</summary>
     public bool NeedsServerName { get; }
+
+    /// <summary>True if a rule tests the port that the client has connected to.</summary>
+    public bool TestsPort { get; }
 
     /// <summary>Returns null if there are no rules, so that connections can skip rule evaluation entirely.</summary>
     public static ConnectionRules? Create(FrontendSettings frontend, RuleEnvironment environment) =>

@@ -1,4 +1,5 @@
 using HaActors.Net.Model;
+using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Matching;
 
 namespace HaActors.Proxy.Rules;
@@ -42,12 +43,15 @@ internal sealed class GuardCondition(HttpCondition condition, CompiledCondition 
 {
     private readonly bool _mayNameFiles = MayNameFiles(condition);
 
+    /// <summary>True for a limit, which does not count a style, script, image or font for the path that its name begins with.</summary>
+    private bool IsLimit { get; init; }
+
     public override IEnumerable<byte[]>? RequiredHosts => test.RequiredHosts;
 
-    public static CompiledCondition Compile(HttpCondition condition, RuleEnvironment environment, bool isException)
+    public static CompiledCondition Compile(HttpCondition condition, RuleEnvironment environment, bool isException, bool isLimit = false)
     {
         var test = Compile(condition, environment);
-        return ReadsPath(condition) ? new GuardCondition(condition, test, environment.Readings, isException) : test;
+        return ReadsPath(condition) ? new GuardCondition(condition, test, environment.Readings, isException) { IsLimit = isLimit } : test;
     }
 
     /// <summary>True if a condition tests the path, or something that an earlier rule may have derived from the path.</summary>
@@ -91,8 +95,13 @@ internal sealed class GuardCondition(HttpCondition condition, CompiledCondition 
                 return !isException;
         }
 
-        var guardsPage = message.State!.IsForServers && readings.HasPageOf(new PageGuard(test, view, isException, _mayNameFiles));
-        return guardsPage != isException;
+        var guard = new PageGuard(test, view, isException, _mayNameFiles);
+        var state = message.State!;
+        var except = state.IsForServers ? StemKinds.None : StemKinds.Script;
+        if (IsLimit && message.Request.Method is RequestMethod.Get or RequestMethod.Head)
+            except |= StemKinds.Asset;
+        var guardsOtherName = (state.IsForServers && readings.HasPageOf(guard)) || (state.IsRoute && readings.HasStemOf(guard, except));
+        return guardsOtherName != isException;
     }
 
     private static bool IsPath(HttpSubject subject) => subject is HttpSubject.Path or HttpSubject.Url or HttpSubject.Variable;

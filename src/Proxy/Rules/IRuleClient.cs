@@ -68,6 +68,9 @@ internal interface IRequestState
     /// <summary>True if HTTP servers of a site may get the request. The node cannot see their files.</summary>
     bool IsForServers { get; }
 
+    /// <summary>True if an application of a site gets the request, and no file has its name.</summary>
+    bool IsRoute { get; }
+
     NameKind NameKind { get; }
 
     TrackedRates Tracked { get; }

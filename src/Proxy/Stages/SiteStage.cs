@@ -16,8 +16,11 @@ internal sealed class SiteStage(EventLoop loop) : RequestStage("site")
     {
         if (request.Head.AcceptsNonAscii && !Ascii.IsValid(request.Head.RequestLine(request.Bytes)))
             return request.Fail(414, "the target is too long once it is escaped");
+        var received = request.Frontend;
         if (request.Http.Sites is not { } sites || FindSite(request, sites) is not { } site)
             return StageResult.Continue;
+        if (request.Frontend != received && FindRefusal(request) is { } refusal)
+            return request.Fail(403, refusal);
         var path = site.Select(request.Head, request.Bytes, request.Paths);
         request.Site = site;
         request.SkipsLog = !(request.Paths.FindLogSetting() ?? site.Settings.IsLogged);
@@ -56,6 +59,24 @@ internal sealed class SiteStage(EventLoop loop) : RequestStage("site")
         }
     }
 
+    /// <summary>Judges a request that has moved to the TLS frontend as if its proxy had connected there, without a certificate.</summary>
+    private static string? FindRefusal(RequestContext request)
+    {
+        var secure = request.Frontend;
+        request.Head.TryGetValue(request.Bytes, "host"u8, out var host);
+        if (secure.Tls?.PolicyFor(request.Head.NormalizeHost(host, out var length)[..length]) is { IsRequired: true })
+            return "the host requires a client certificate, so its trusted proxy must connect by HTTPS";
+        if (secure.Rules is not { } rules)
+            return null;
+        if (rules.TestsPort)
+            return "a connection rule of sites-https tests the port, so the trusted proxy must connect by HTTPS";
+        var visitor = request.Client.Visitor;
+        request.Client.Visitor = null;
+        var isAdmitted = rules.StillAdmits(request.Client);
+        request.Client.Visitor = visitor;
+        return isAdmitted ? null : "a connection rule of sites-https rejects the trusted proxy";
+    }
+
     /// <summary>Behind a trusted proxy, the client's scheme can differ from that of the connection.</summary>
     private LoopSite? FindSite(RequestContext request, SiteTable sites)
     {
@@ -66,8 +87,7 @@ internal sealed class SiteStage(EventLoop loop) : RequestStage("site")
             return site is { IsRedirectedToHttps: true } ? sites.RedirectFor(site.Settings) : site;
         // A redirect would loop. The request passes the limits and rules of the site's own frontend, but cannot pass its handshake.
         if (!sites.IsRedirect(site) || loop.Frontends.FindOpen(SiteSettings.TlsFrontend) is not { Http.Sites: { } secureSites } secure
-            || request.Frontend.IsRetired || secure.IsRetired
-            || secure.Settings is not { ConnectionRules: [], Tls: { ClientCaFile: null, ClientAuthByName: [] } })
+            || request.Frontend.IsRetired || secure.IsRetired)
         {
             return site;
         }

@@ -44,6 +44,7 @@ internal static class StageList
             resourceGuards,
             headers,
             new StaticFolderStage(loop, files, resourceGuards, fallback),
+            new RouteGuardStage(resourceGuards),
             // After the logins, so that only an admitted client can occupy memory.
             new BufferStage(),
             // Last, so that it serves only what passed all logins, and stores a response before rules and filters change it.

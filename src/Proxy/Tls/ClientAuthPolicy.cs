@@ -46,6 +46,9 @@ internal sealed class ClientAuthPolicy
 
     public ClientAuthSettings Settings { get; }
 
+    /// <summary>True if a client without a certificate is refused.</summary>
+    public bool IsRequired => _trust != 0 && Settings.IsRequired;
+
     /// <summary>
     /// True if a connection that was authenticated under another policy may access the host names that this policy protects.
     /// </summary>

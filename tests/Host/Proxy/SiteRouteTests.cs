@@ -27,7 +27,7 @@ public sealed class SiteRouteTests : SiteProxyTest
 
         foreach (var path in Spellings)
             Assert.Equal((path, status), (path, await StatusAsync($"a.test{path}")));
-        foreach (var path in new[] { "/a/administration", "/a/admin.css", "/b/a/admin", "/A", "/a/x;admin", "/a/admin:1" })
+        foreach (var path in new[] { "/a/administration", "/a/admin-a.css", "/b/a/admin", "/A", "/a/x;admin", "/a/admin:1" })
             Assert.Equal($"A {path}", (await GetAsync($"a.test{path}")).Summary);
     }
 

@@ -91,4 +91,23 @@ public sealed class TrustedProxyTests : SiteProxyTest
         Assert.Equal(410, await StatusAsync("a.test/gone", "X-Forwarded-Proto: https"));
         Assert.Equal("308 https://a.test/", (await GetAsync("a.test/", "X-Forwarded-Proto: http")).Summary);
     }
+
+    [Theory]
+    [InlineData("tls.client-auth.b { names = [b.test], client-ca = @CA }", 200, 403)]
+    [InlineData("tls.client-auth.b { names = [b.test], client-ca = @CA, client-verify = optional }", 200, 200)]
+    [InlineData("tls { client-ca = @CA, client-auth.a { names = [a.test], client-verify = none } }", 200, 403)]
+    [InlineData("tls.client-ca = @CA", 403, 403)]
+    [InlineData("connection-rules = [\"reject unless { src 127.0.0.0/8 }\"]", 200, 200)]
+    [InlineData("connection-rules = [\"reject unless { src 192.0.2.7 }\"]", 403, 403)]
+    [InlineData("connection-rules = [\"reject unless { dst-port 80 }\"]", 403, 403)]
+    public async Task Visitor_with_https_is_served_or_refused_but_never_redirected(string keys, int a, int b)
+    {
+        using var ca = new TestCa();
+        string Site(string name) => $"\"{name}\" {{ to = @A, https = on, certificate = \"{ca.Issue(name).Certificate}\" }}\n";
+        var guard = keys.Replace("@CA", $"\"{ca.CaFile}\"");
+        Configure(Site("a.test") + Site("b.test"), $"{Trust}ha.frontends.sites-https {{ bind = \"{TlsEndpoint}\", {guard} }}");
+        string[] headers = ["X-Forwarded-Proto: https", "X-Forwarded-For: 192.0.2.7"];
+
+        Assert.Equal((a, b), (await StatusAsync("a.test/", headers), await StatusAsync("b.test/", headers)));
+    }
 }

@@ -25,6 +25,21 @@ public sealed class CredentialTests
         }
     }
 
+    [Theory]
+    [InlineData(false, "Remote-User", "X-Forwarded-User", "X-User-Id", "X-UserId", "X_Username", "X-Forwarded-Email", "Remote-Groups")]
+    [InlineData(false, "X-Tenant-Id", "X-Tenant", "X-Scope-OrgID", "X-Customer", "X-Account-Id", "X-Ms-Client-Principal-Name")]
+    [InlineData(true, "User-Agent", "Sec-Fetch-User", "X-Original-User-Agent", "X-Request-Id", "X-Amz-Cf-Id", "Sec-CH-UA", "X-Id", "Name")]
+    public void Header_is_a_credential_if_it_names_a_user_or_tenant(bool isShared, params string[] names)
+    {
+        using var site = new CacheFixture();
+        foreach (var name in names)
+        {
+            site.Forward(Request($"/{name}", $"{name}: ann"), Response("Cache-Control: max-age=600"));
+
+            Assert.StartsWith(isShared ? "hit" : "miss", site.Trace(Request($"/{name}", $"{name}: bob")));
+        }
+    }
+
     [Fact]
     public void Response_that_varies_by_all_credentials_is_stored_for_them_alone()
     {

@@ -13,6 +13,8 @@ public sealed class GeneratedGuardTests : PhpTest
 {
     private const string Rewrite = "\"replace-path ^/v1/(.*) /\\\\1\"";
 
+    private const string Gems = "/usr/share/rubygems-integration/all/gems";
+
     private static readonly string[] AdminPages = ["/admin/a", "/admin/tool.php"];
 
     // Keys, rules, and whether /shop is protected too.
@@ -20,6 +22,7 @@ public sealed class GeneratedGuardTests : PhpTest
     [
         ("paths.\"/admin\".password-file = \"@USERS\"", "", false),
         ("paths.\"~^/admin/\".password-file = \"@USERS\"", "", false),
+        ("paths { \"/admin/a\".password-file = \"@USERS\", \"/admin/tool.php\".password-file = \"@USERS\" }", "", false),
         ("paths.\"/admin\".rules = [\"basic-auth @USERS\"]", "", false),
         ("", "\"basic-auth @USERS if { path-beg /admin }\"", false),
         ("", "\"basic-auth @USERS if { path /admin/a /admin/tool.php }\"", false),
@@ -54,9 +57,11 @@ public sealed class GeneratedGuardTests : PhpTest
         path => $"/public%2F..{path}", path => $"/index.php{path}", path => $"/index.php{path[1..]}",
         path => $"{path}.html", path => $"{path}.html.gz", path => $"{path}/x.css", path => $"{path};x.css",
         path => path.Insert(1, "x/../"), path => $"/{path[1..].Replace("/", "%2F")}",
+        path => $"{path}.json", path => $"{path}%2Ejson/", path => $"{path}.a%2Fb",
     ];
 
     private readonly IPEndPoint _express = TestPorts.NextEndpoint(), _gunicorn = TestPorts.NextEndpoint();
+    private readonly IPEndPoint _rails = TestPorts.NextEndpoint(), _django = TestPorts.NextEndpoint();
 
     public static TheoryData<int> Seeds => [.. TestSeeds.List("HA_GUARD_SEEDS", 1)];
 
@@ -65,11 +70,66 @@ public sealed class GeneratedGuardTests : PhpTest
     public async Task Protected_pages_need_the_password_and_public_ones_do_not(int seed)
     {
         await StartServersAsync();
-        string[] targets =
-        [
-            $"to = \"{_express}\"", $"to = \"{_gunicorn}\"", $"root = \"{Root}\", php = \"{Fpm}\"",
-            $"root = \"{Files.Folder}/static\", clean-urls = on",
-        ];
+        await CheckPagesAsync(
+            seed,
+            Spellings,
+            $"to = \"{_express}\"",
+            $"to = \"{_gunicorn}\"",
+            $"root = \"{Root}\", php = \"{Fpm}\"",
+            $"root = \"{Files.Folder}/static\", clean-urls = on");
+    }
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public async Task Protected_pages_need_the_password_in_each_format_of_Rails_and_Django_REST_framework(int seed)
+    {
+        await StartFrameworksAsync();
+        await CheckPagesAsync(seed, [.. Spellings[..5], .. Spellings[^3..]], $"to = \"{_rails}\"", $"to = \"{_django}\"");
+    }
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public async Task Guard_for_one_name_of_a_file_covers_the_others(int seed)
+    {
+        await StartServersAsync();
+        string[] targets = [$"to = \"{_express}\"", $"root = \"{Files.Folder}/static\", clean-urls = on"];
+        var texts = (from target in targets
+                     from guard in FileGuards
+                     from rewrite in Rewrites
+                     select Describe(target, guard.Keys, guard.Rules, rewrite)).ToList();
+        Configure(string.Concat(texts.Select((text, i) => $"\"s{i}.test\" {{ {text} }}\n")));
+        var random = new Random(seed);
+        string[] names = ["/staff", "/staff.html", "/team/", "/team/index", "/team/index.html"];
+        List<string> faults = [];
+
+        foreach (var (i, text) in texts.Index())
+        {
+            foreach (var path in ListAttempts(random, Spellings, names))
+            {
+                if ((await GetAsync($"s{i}.test{path}")).Body.Contains("[staff]"))
+                    faults.Add($"{path} is open in {text}");
+            }
+
+            foreach (var name in names)
+                Assert.Equal("[staff]", (await GetAsync($"s{i}.test{name}", Alice)).Body);
+            Assert.Equal("[shop]", (await GetAsync($"s{i}.test/shop")).Body);
+            Assert.Equal("[public]", (await GetAsync($"s{i}.test/public/a.html")).Body);
+        }
+
+        Assert.True(faults.Count == 0, $"{faults.Count} faults:\n{string.Join('\n', faults.Take(30))}");
+    }
+
+    private static string Describe(string target, string keys, string rules, (string Keys, string Rules) rewrite) =>
+        $"{target}\n{keys}\n{rewrite.Keys.Replace("@TARGET", target)}\nrules = [{rules}\n{rewrite.Rules}]";
+
+    private static IEnumerable<string> ListAttempts(Random random, Func<string, string>[] spellings, string[] pages) =>
+        from page in pages
+        from first in spellings
+        from path in new[] { first(page), $"/v1{first(page)}", Spellings[random.Next(Spellings.Length)](first(page)) }
+        select path;
+
+    private async Task CheckPagesAsync(int seed, Func<string, string>[] spellings, params string[] targets)
+    {
         var sites = (from target in targets from guard in Guards from rewrite in Rewrites select (target, guard, rewrite)).ToList();
         var texts = sites.ConvertAll(site => Describe(site.target, site.guard.Keys, site.guard.Rules, site.rewrite));
         Configure(string.Concat(texts.Select((text, i) => $"\"s{i}.test\" {{ {text} }}\n")));
@@ -78,7 +138,7 @@ public sealed class GeneratedGuardTests : PhpTest
 
         foreach (var (i, (_, guard, rewrite)) in sites.Index())
         {
-            foreach (var path in ListAttempts(random, guard.CoversShop ? [.. AdminPages, "/shop"] : AdminPages))
+            foreach (var path in ListAttempts(random, spellings, guard.CoversShop ? [.. AdminPages, "/shop"] : AdminPages))
             {
                 var body = (await GetAsync($"s{i}.test{path}", "SCRIPT_NAME: /public")).Body;
                 if (body.Contains("[admin]") || (guard.CoversShop && body.Contains("[shop]")))
@@ -104,46 +164,40 @@ public sealed class GeneratedGuardTests : PhpTest
         }
     }
 
-    [Theory]
-    [MemberData(nameof(Seeds))]
-    public async Task Guard_for_one_name_of_a_file_covers_the_others(int seed)
+    private async Task StartFrameworksAsync()
     {
-        await StartServersAsync();
-        string[] targets = [$"to = \"{_express}\"", $"root = \"{Files.Folder}/static\", clean-urls = on"];
-        var texts = (from target in targets
-                     from guard in FileGuards
-                     from rewrite in Rewrites
-                     select Describe(target, guard.Keys, guard.Rules, rewrite)).ToList();
-        Configure(string.Concat(texts.Select((text, i) => $"\"s{i}.test\" {{ {text} }}\n")));
-        var random = new Random(seed);
-        string[] names = ["/staff", "/staff.html", "/team/", "/team/index", "/team/index.html"];
-        List<string> faults = [];
+        Assert.SkipUnless(
+            Directory.Exists("/usr/lib/python3/dist-packages/rest_framework") && File.Exists("/usr/bin/gunicorn")
+                && File.Exists("/usr/bin/puma") && Directory.Exists(Gems) && Directory.GetDirectories(Gems, "actionpack-*") is not [],
+            "needs the Debian packages ruby-actionpack, puma, python3-djangorestframework and gunicorn");
+        var rails = Files.Write("app.ru", """
+            require "action_controller"
+            class PagesController < ActionController::Base
+              def show = render(plain: "[#{params[:page]}]")
+            end
+            routes = ActionDispatch::Routing::RouteSet.new
+            routes.draw { %w[admin/a shop public/a].each { |path| get path, to: "pages#show", page: path[/\w+/] } }
+            run routes
+            """);
+        Files.Write("api.py", """
+            from django.conf import settings
+            from django.core.wsgi import get_wsgi_application
+            from django.http import HttpResponse
+            from django.urls import path
 
-        foreach (var (i, text) in texts.Index())
-        {
-            foreach (var path in ListAttempts(random, names))
-            {
-                if ((await GetAsync($"s{i}.test{path}")).Body.Contains("[staff]"))
-                    faults.Add($"{path} is open in {text}");
-            }
+            settings.configure(ROOT_URLCONF="api", ALLOWED_HOSTS=["*"], REST_FRAMEWORK={
+                "DEFAULT_AUTHENTICATION_CLASSES": [], "UNAUTHENTICATED_USER": None})
+            app = get_wsgi_application()
 
-            foreach (var name in names)
-                Assert.Equal("[staff]", (await GetAsync($"s{i}.test{name}", Alice)).Body);
-            Assert.Equal("[shop]", (await GetAsync($"s{i}.test/shop")).Body);
-            Assert.Equal("[public]", (await GetAsync($"s{i}.test/public/a.html")).Body);
-        }
+            from rest_framework.decorators import api_view
+            from rest_framework.urlpatterns import format_suffix_patterns
 
-        Assert.True(faults.Count == 0, $"{faults.Count} faults:\n{string.Join('\n', faults.Take(30))}");
+            show = api_view()(lambda request, page, format=None: HttpResponse(f"[{page}]"))
+            urlpatterns = format_suffix_patterns([path(url, show, {"page": url.split("/")[0]}) for url in ("admin/a", "shop", "public/a")])
+            """);
+        await LaunchAsync(_rails, "puma", "--silent", "-e", "production", "-b", $"tcp://{_rails}", rails);
+        await LaunchAsync(_django, "gunicorn", "--log-level", "critical", "--chdir", Files.Folder, "-b", $"{_django}", "api:app");
     }
-
-    private static string Describe(string target, string keys, string rules, (string Keys, string Rules) rewrite) =>
-        $"{target}\n{keys}\n{rewrite.Keys.Replace("@TARGET", target)}\nrules = [{rules}\n{rewrite.Rules}]";
-
-    private static IEnumerable<string> ListAttempts(Random random, string[] pages) =>
-        from page in pages
-        from first in Spellings
-        from path in new[] { first(page), $"/v1{first(page)}", Spellings[random.Next(Spellings.Length)](first(page)) }
-        select path;
 
     private async Task StartServersAsync()
     {

@@ -19,7 +19,7 @@ public sealed class PathReadingTests : SiteProxyTest
     [InlineData("deny unless { path-beg /café/ }", "/cafe/", "/caf%C3%A9/a /caf%c3%a9/a")]
     [InlineData("deny if { path /team/index.html }", "/team/ /team /Team/ /team/index //x/team/", "/ /team/a /teams/")]
     [InlineData("deny if { path /index.php /team/index.php }", "/team/", "/ /shop/")]
-    [InlineData("deny if { path /about }", "/about.html /About.html.gz", "/about.htm /about/a.html")]
+    [InlineData("deny if { path /about }", "/about.html /About.html.gz /about.htm", "/about-us.html /about/a.html")]
     [InlineData("deny if { path-end /about.html }", "/about /a/about/", "/abouts /about/a")]
     [InlineData("deny if { path /about.html } !{ path /about }", "/about.html", "/about")]
     [InlineData("deny if { path-reg (/readme.html|[.]php$) }", "/readme", "/ /shop /shop/")]
@@ -54,7 +54,7 @@ public sealed class PathReadingTests : SiteProxyTest
     [InlineData($"paths.\"/team/index.html\".{Password}", "/team/ /team /TEAM/", "/ /team/a")]
     [InlineData($"paths {{ \"/a.html\".{Password}, \"/b\".{Password} }}, rules = [{Rewrite}]", "/a /b.html /v1/a /v1/b.html", "/ab")]
     [InlineData($"paths {{ \"*.html\".{Password}, \"/*/a.html\".{Password} }}", "/x/a", "/ /shop /x/b")]
-    [InlineData($"paths.\"/b\" {{ to = @B, {Password} }}", "/b", "/b.html")]
+    [InlineData($"paths.\"/b\" {{ to = @B, {Password} }}", "/b /b.html", "/b-c.html")]
     public async Task Password_covers_the_path_that_the_server_reads(string keys, string refused, string served)
     {
         Start(keys);
