@@ -124,7 +124,7 @@ public sealed class KeyLimitsTests
             "{ over = \"src conn-rate 0/1s\", then = log }",
             "{ over = \"src conn-rate 1/1s\" }|{ then = log }|{ over = \"src conn-rate 1/1s\", then = log, more = 1 }|5"
         },
-        { "ha.frontend-defaults.log-format", "\"\"|\"%ci %{+Q}r 100%%\"|\"%{+Q}o %HM\"", "\"%xy\"|\"%ci%\"|\"%[dst]\"" },
+        { "ha.frontend-defaults.log-format", "\"\"|\"%ci %{+Q}r 100%%\"|\"%{+Q}o %HM\"", "\"%xy\"|\"%ci%\"|\"%[dts]\"" },
         {
             "ha.frontend-defaults.compression",
             "{ algo = [br, gzip], type = [\"text/\"] }|{ algo = gzip }",

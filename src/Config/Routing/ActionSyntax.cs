@@ -46,13 +46,7 @@ internal sealed partial record ActionSyntax(string[] Words, RuleKind Kind, Confi
 
     public string ValidateVariables(string text, bool hasGroups = false)
     {
-        var format = TextFormat.Parse(text, hasGroups);
-        if (format.NeedsRequest && Kind == RuleKind.Response)
-            throw new FormatException("response-rules cannot read the request; use set-var in rules and then %[var(NAME)]");
-        if (format.NeedsResponse && Kind != RuleKind.Response)
-            throw new FormatException("srv_name: available only in response-rules, because the server is selected after the rules");
-        if (format.NeedsBackend && Kind == RuleKind.Request)
-            throw new FormatException("be_name: available only in a backend's rules and in response-rules; move the rule to the backend");
+        RuleReader.ValidateScope(TextFormat.Parse(text, hasGroups), Kind);
         return text;
     }
 

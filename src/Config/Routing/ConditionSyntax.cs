@@ -93,21 +93,16 @@ internal sealed class ConditionSyntax
         return CreateComparison(subject, _match ?? (Values.IsEmpty ? HttpMatch.Present : HttpMatch.Exact), ignoreCase: false);
     }
 
-    /// <summary>Parses a condition on the subject of the client's certificate. Returns null if the syntax does not match.</summary>
-    public HttpCondition.Text? ParseClientSubject()
+    /// <summary>Parses a condition on the request value that the keyword names. Returns null if the syntax does not match.</summary>
+    public HttpCondition? ParseValue()
     {
-        ClientSubject.Validate(Argument ?? "");
-        var match = _match ?? (Values.IsEmpty ? HttpMatch.Present : HttpMatch.Exact);
-        return CreateComparison(HttpSubject.ClientSubject, match, ignoreCase: false);
-    }
-
-    /// <summary>Parses a condition on a fixed text. Returns null if the syntax does not match.</summary>
-    public HttpCondition.Text? ParseConstant()
-    {
-        if (Argument is null)
-            return null;
-        TextFormat.ValidateConstant(Argument);
-        return CreateComparison(HttpSubject.Constant, _match ?? (Values.IsEmpty ? HttpMatch.Present : HttpMatch.Exact), ignoreCase: false);
+        var call = Argument is null ? Keyword : $"{Keyword}({Argument})";
+        var kind = RequestValue.Parse(call).Value.Kind;
+        if (kind == ValueKind.Number && !HasTextOptions)
+            return ParseRanges(0, LeadingNumber.Max, (first, last) => new HttpCondition.Number(call, first, last));
+        var usual = kind == ValueKind.Address && _converters.Length == 0 ? HttpMatch.Address : HttpMatch.Exact;
+        var match = _match ?? (Values.IsEmpty ? HttpMatch.Present : usual);
+        return CreateComparison(HttpSubject.Value, match, ignoreCase: false) is { } test ? test with { Name = call } : null;
     }
 
     /// <summary>True if <c>query-raw</c> and <c>cookie-raw</c> accept the name.</summary>

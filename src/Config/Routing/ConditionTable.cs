@@ -25,6 +25,7 @@ internal static class ConditionTable
     {
         ["cook"] = "cookie",
         ["req.cook"] = "cookie",
+        ["uri"] = "url",
         ["urlp"] = "query",
         ["url-param"] = "query",
         ["req.ssl-sni"] = "sni",
@@ -108,7 +109,7 @@ internal static class ConditionTable
             "str[-MATCH](TEXT) [VALUE...]",
             "Compares a fixed text. As the key of a map, it lets a script switch the rule.",
             "str(maintenance),map(/etc/haactors/sites.map) on",
-            call => call.ParseConstant()),
+            call => call.ParseValue()),
         new(
             "auth-user[-MATCH] NAME...",
             "Compares the user that an earlier basic-auth rule has verified.",
@@ -164,7 +165,7 @@ internal static class ConditionTable
             "ssl-c-s-dn[-MATCH][(ATTRIBUTE[,POSITION])] [VALUE...]",
             "Compares the subject of the client's certificate or one of its attributes, or tests that it exists; for mode http.",
             "ssl-c-s-dn(CN) alice bob",
-            call => call.ParseClientSubject()),
+            call => call.ParseValue()),
         new(
             "sni[-MATCH] NAME...",
             "Compares the server name in the ClientHello, in connection-rules of mode tcp.",
@@ -268,7 +269,7 @@ internal static class ConditionTable
     private static HttpCondition Parse(ConditionSyntax call)
     {
         var keyword = Aliases.GetValueOrDefault(call.Keyword, call.Keyword);
-        if (Entries.FirstOrDefault(each => each.Name == keyword) is not { } entry)
+        if (ListAll().FirstOrDefault(each => each.Name == keyword) is not { } entry)
         {
             // Drop the prefix before suggesting a keyword, so that HAProxy's req.hdr and res.hdr both lead to "hdr". This product needs no
             // prefix, because the rule's stage determines whether the request or the response is meant.
@@ -284,8 +285,16 @@ internal static class ConditionTable
             ?? throw new FormatException(RuleErrors.FormatUsage(call.Word, entry));
     }
 
+    /// <summary>Adds a plain comparison for each request value. An entry of the same name takes precedence.</summary>
+    private static IEnumerable<Entry> ListAll() => Entries.Concat(
+        from value in RequestValues.All
+        let name = value.Name.Replace('_', '-')
+        let syntax = $"{name}{MatchSuffix}{value.Syntax[name.Length..]} [VALUE...]"
+        select new Entry(syntax, value.Description, $"{value.Example[2..^1]} -m found", call => call.ParseValue()))
+        .DistinctBy(each => each.Name);
+
     private static IEnumerable<string> GetKeywords() =>
-        from entry in Entries
+        from entry in ListAll()
         from suffix in entry.Syntax.Contains(MatchSuffix) ? new[] { "", "-beg", "-end", "-sub", "-reg" } : [""]
         select entry.Name + suffix;
 
@@ -339,7 +348,7 @@ internal static class ConditionTable
         if (call.Values is not [var range] || range.Split('-') is not { Length: <= 2 } ends)
             return null;
         var key = call.Argument is null ? "" : $"%[{call.Argument}]";
-        if (TextFormat.Parse(key).NeedsBackend)
+        if (TextFormat.Parse(key).Scope >= ValueScope.Backend)
             throw new FormatException($"{call.Argument}: not available in percent; use a variable of the client or the request");
         var (from, to) = (ends.Length == 1 ? 0 : Share(ends[0]), Share(ends[^1]));
         return from <= to ? new HttpCondition.Percent(key, from, to) : null;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Config.Syntax;
 using HaActors.Net.Model;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Config.Routing;
 
@@ -20,15 +21,18 @@ internal static class RuleReader
     /// <exception cref="FormatException">The condition is not available at this stage.</exception>
     public static void ValidateConditionScope(HttpCondition condition, RuleKind kind)
     {
-        var needsMessage = condition
-            is HttpCondition.Text { Subject: not (HttpSubject.ServerName or HttpSubject.Alpn or HttpSubject.Constant) }
+        var call = condition is HttpCondition.Text { Subject: HttpSubject.Value } test
+            ? test.Name
+            : (condition as HttpCondition.Number)?.Value;
+        if (call is not null)
+        {
+            ValidateScope(TextFormat.Parse($"%[{call}]"), kind);
+            return;
+        }
+
+        var needsMessage = condition is HttpCondition.Text { Subject: not (HttpSubject.ServerName or HttpSubject.Alpn) }
             or HttpCondition.Tls or HttpCondition.HeaderCount or HttpCondition.Percent { Key: not ("" or "%[src]") }
             or HttpCondition.TrackedRate or HttpCondition.HeaderNumber;
-        var needsRequest = condition is HttpCondition.Percent { Key: not "%[src]" }
-            or HttpCondition.Text { Subject: HttpSubject.Path or HttpSubject.Url or HttpSubject.Method or HttpSubject.Host }
-            or HttpCondition.Text { Subject: HttpSubject.Cookie or HttpSubject.Query or HttpSubject.QueryParameter }
-            or HttpCondition.Text { Subject: HttpSubject.RawCookie or HttpSubject.RawQueryParameter };
-        var readsCertificate = condition is HttpCondition.Text { Subject: HttpSubject.ClientSubject };
         if (condition is HttpCondition.Status && kind != RuleKind.Response)
             throw new FormatException("status: available only in response-rules");
         if (condition is HttpCondition.Text { Subject: HttpSubject.ServerName } && kind != RuleKind.Connection)
@@ -39,16 +43,27 @@ internal static class RuleReader
             throw new FormatException("ssl-hello and req-content: available only in connection-rules of mode tcp");
         if (condition is HttpCondition.Content && kind != RuleKind.Connection)
             throw new FormatException("req-http, payload and first.CONDITION: available only in connection-rules of mode tcp");
-        if (readsCertificate && kind is RuleKind.Connection or RuleKind.HttpConnection)
-            throw new FormatException("ssl-c-s-dn: available only for requests and responses in mode http, not for connections");
         if (needsMessage && kind is RuleKind.Connection or RuleKind.HttpConnection)
         {
             throw new FormatException(
                 "this condition uses HTTP request data, but the checks for connection rules and limits come before the "
                 + "first request is received. Connection rules in mode tcp can use first.CONDITION");
         }
-        if (needsRequest && kind == RuleKind.Response)
-            throw new FormatException("response-rules cannot read the request; store the value with set-var in rules and test var(NAME)");
+    }
+
+    /// <exception cref="FormatException">A value of the text does not exist at this stage.</exception>
+    public static void ValidateScope(TextFormat text, RuleKind kind)
+    {
+        var places = (text.Scope, kind) switch
+        {
+            ( > ValueScope.Connection, RuleKind.Connection or RuleKind.HttpConnection) =>
+                "for requests and responses in mode http, not for connections",
+            (ValueScope.Response, not RuleKind.Response) => "in response-rules, because the server is selected after the rules",
+            (ValueScope.Backend, RuleKind.Request) => "in a backend's rules and in response-rules; move the rule to the backend",
+            _ => null,
+        };
+        if (places is not null)
+            throw new FormatException($"{text.Values.First(value => value.Scope == text.Scope).Name}: available only {places}");
     }
 
     private static void ValidateAlways(ConfigScalar line, RuleKind kind)

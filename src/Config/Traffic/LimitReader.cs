@@ -143,7 +143,7 @@ internal static class LimitReader
     {
         if (KeySyntax.Parse(words, RuleKind.Request) is not { } text)
             return null;
-        return new TextKey(text).Format.NeedsRules
+        return new TextKey(text).Format.Scope >= ValueScope.Rules
             ? throw new FormatException("var and auth_user: not available, because limits apply before all rules; use a track rule")
             : new LimitKey(StickKey.Text, text);
     }

@@ -1,5 +1,6 @@
 using HaActors.Config.Routing;
 using HaActors.Proxy.Log;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Config.Traffic;
 
@@ -20,9 +21,12 @@ internal static class LogFormatReader
             if (!isHttp && !format.Path.StartsWith("ha.frontend-defaults.", StringComparison.Ordinal))
                 Warn("needs mode = http, so this frontend logs its connections in HAProxy's tcplog format");
         }
-        else if (RuleErrors.ParseOrReport(section.Reading, format, () => LogFormat.Parse(format.Text)) is { HasVariables: false })
+        else if (RuleErrors.ParseOrReport(section.Reading, format, () => LogFormat.Parse(format.Text)) is { } parsed)
         {
-            Warn(NoVariables);
+            if (!parsed.HasVariables)
+                Warn(NoVariables);
+            foreach (var value in parsed.Values.Select(text => AclReader.WithoutSkippedFiles(section.Reading, format with { Text = text })))
+                AclReader.Parse(section.Reading, value, _ => TextFormat.Parse(value.Text));
         }
 
         return format.Text;

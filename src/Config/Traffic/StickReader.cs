@@ -53,7 +53,7 @@ internal static class StickReader
         ["on", var call, "learn"] when WithName(table, call) is { } named => named with { Learns = true },
         ["learn", var call] when WithName(table, call) is { } named => named with { Learns = true, OnlyMatches = true },
         ["on", .. var rest] when KeySyntax.Parse(rest, RuleKind.BackendRequest) is { } text =>
-            table with { On = StickKey.Text, Name = text, ReadsRequest = !new TextKey(text).Format.IsOfConnection },
+            table with { On = StickKey.Text, Name = text, ReadsRequest = new TextKey(text).Format.Scope > ValueScope.Tls },
         _ => throw new FormatException(Syntax),
     };
 

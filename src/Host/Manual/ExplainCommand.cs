@@ -7,6 +7,7 @@ using HaActors.Net.Common;
 using HaActors.Net.Syntax;
 using HaActors.Proxy.Actions;
 using HaActors.Proxy.Log;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Host.Manual;
 
@@ -54,7 +55,7 @@ internal static class ExplainCommand
     {
         (string Kind, IEnumerable<SyntaxEntry> Entries)[] tables =
         [
-            ("condition", ConditionTable.Entries), ("action", RuleAction.Keywords), ("variable", TemplateSyntax.Variables),
+            ("condition", ConditionTable.Entries), ("action", RuleAction.Keywords), ("variable", RequestValues.All),
             ("converter", TemplateSyntax.Converters), ("log field", LogFormat.Variables),
         ];
         // A text condition can have a suffix for its kind of match, as in path-beg.

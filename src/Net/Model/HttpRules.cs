@@ -42,6 +42,7 @@ public sealed record HttpRule(HttpCondition? When, HttpAction Action)
 [JsonDerivedType(typeof(Text), nameof(Text))]
 [JsonDerivedType(typeof(HeaderCount), nameof(HeaderCount))]
 [JsonDerivedType(typeof(HeaderNumber), nameof(HeaderNumber))]
+[JsonDerivedType(typeof(Number), nameof(Number))]
 [JsonDerivedType(typeof(Percent), nameof(Percent))]
 [JsonDerivedType(typeof(Source), nameof(Source))]
 [JsonDerivedType(typeof(ServersBelow), nameof(ServersBelow))]
@@ -107,6 +108,9 @@ public closed record HttpCondition
 
     /// <summary>One of a header's comma-separated values starts with a number in the range (HAProxy <c>hdr_val</c>).</summary>
     public sealed record HeaderNumber(string Name, long First, long Last) : HttpCondition;
+
+    /// <summary>A request value, such as <c>src_port</c>, is a number in the range.</summary>
+    public sealed record Number(string Value, long First, long Last) : HttpCondition;
 
     /// <summary>
     /// Matches a percentage of the requests. Each request is assigned a number from 0 to 100, and matches if that number is at least
@@ -221,11 +225,8 @@ public enum HttpSubject
     /// <summary>Each request cookie with a given name, as HAProxy's <c>req.cook</c> reads it.</summary>
     RawCookie,
 
-    /// <summary>The subject of the client's certificate, or a named attribute of it (HAProxy <c>ssl_c_s_dn</c>).</summary>
-    ClientSubject,
-
-    /// <summary>The given name itself (HAProxy <c>str</c>).</summary>
-    Constant,
+    /// <summary>Any other request value. The name is its call, such as <c>ssl_c_s_dn(CN)</c>.</summary>
+    Value,
 }
 
 /// <summary>How a text is compared.</summary>

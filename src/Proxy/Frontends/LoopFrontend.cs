@@ -2,6 +2,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Limits;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Failures;
@@ -33,6 +34,7 @@ internal sealed class LoopFrontend
         Format = settings.Login is null
             ? LogFormat.FromSetting(settings.LogFormat, isHttp: Http is not null)
             : LogFormat.FromLoginSetting(settings.LogFormat);
+        LogValues = new LogValues(Format, loop.Rules);
         IsTls = tls is not null;
         ProxySenders = settings.ProxySenders is { } senders ? AddressRanges.Of(senders) : null;
         MaxConnections = settings.HasDefaultMaxConnections && Http?.Sites is not null
@@ -107,6 +109,8 @@ internal sealed class LoopFrontend
     /// <summary>The format of the frontend's log lines.</summary>
     public LogFormat Format { get; }
 
+    public LogValues LogValues { get; }
+
     /// <summary>True if the frontend's sessions or, in mode http, its requests are logged.</summary>
     public bool IsLogging => Settings.Log && Backend.Loop.Frontends.HasLog;
 
@@ -171,10 +175,18 @@ internal sealed class LoopFrontend
         {
             var record = CreateRecord(session, exchange, outcome, phase, loop.Now);
             record.IsTls &= !session.OmitsTls;
-            var user = session.AcceptedName;
-            Span<byte> text = stackalloc byte[user.IsEmpty ? 0 : RequestDetails.MaxHeaders + user.Length];
-            record.Http.DetailsLength = user.IsEmpty ? 0 : RequestDetails.WriteUserOnly(user, text);
-            Log(ref record, text, loop);
+            var text = new HeadWriter(loop.Rules.ConditionBuffer);
+            if (Format.Details is { } details)
+            {
+                for (var i = 1; i < details.Headers.Length; i++)
+                    text.Add(RequestLogText.Separator);
+                LogValues.Write(ref text, new MessageView(default, null!, null, 0, session, null));
+                text.Add(RequestLogText.Separator);
+                text.Add(session.AcceptedName);
+            }
+
+            record.Http.DetailsLength = text.Length;
+            Log(ref record, text.Written, loop);
         }
     }
 

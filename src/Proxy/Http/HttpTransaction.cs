@@ -434,6 +434,7 @@ internal sealed partial class HttpTransaction : IExchangeOwner
         var context = Request.Context;
         if (context is not null)
         {
+            Accounting.CaptureValues(context);
             Accounting.Record.Id = context.Id;
             Accounting.User = context.User;
             Accounting.Refusal = context.Refusal;

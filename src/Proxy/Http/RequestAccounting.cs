@@ -10,6 +10,7 @@ using HaActors.Proxy.Http2;
 using HaActors.Proxy.Log;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Relay;
+using HaActors.Proxy.Rules;
 using HaActors.Proxy.Top;
 
 namespace HaActors.Proxy.Http;
@@ -127,6 +128,16 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         _record.Status = head.Status;
         if (_logText is not null && !Http.ResponseCaptures.IsEmpty)
             _logText.AddResponse(Http.ResponseCaptures, head, bytes);
+    }
+
+    /// <summary>Records the request values that the log format has, before the request is released.</summary>
+    public void CaptureValues(RequestContext request)
+    {
+        if (_logText is null || session.Frontend.LogValues.IsEmpty || !request.HasBegun)
+            return;
+        var values = new HeadWriter(Loop.Rules.ConditionBuffer);
+        session.Frontend.LogValues.Write(ref values, request.ViewForLog());
+        _logText.AddValues(values.Written);
     }
 
     /// <summary>Records that a complete or partial request failed with an error status.</summary>

@@ -6,10 +6,16 @@ using HaActors.Proxy.Matching;
 
 namespace HaActors.Proxy.Log;
 
-/// <summary>The variables <c>%[src]</c>, <c>%[hdr(NAME)]</c> and <c>%[fhdr(NAME)]</c> of a log format, as in rules.</summary>
+/// <summary>
+/// The variables in brackets of a log format. Headers are captured when the request arrives. The frontend evaluates the other
+/// <see cref="Values"/> at its end, and appends them to the headers.
+/// </summary>
 internal sealed partial class HeaderVariables
 {
     private readonly List<(string Name, bool IsWhole)> _headers = [.. RequestDetails.HeaderNames.Select(name => (name, true))];
+
+    /// <summary>Each is a template of rules, such as <c>%[var(txn.id)]</c>.</summary>
+    public List<string> Values { get; } = [];
 
     /// <summary>Captures each <see cref="RequestDetail"/>, followed by the other headers of the format.</summary>
     public HeaderCaptures CreateCaptures() => new(
@@ -17,13 +23,16 @@ internal sealed partial class HeaderVariables
         [.. _headers.Select(header => !header.IsWhole)]);
 
     /// <param name="expression">The variable with its brackets.</param>
-    /// <exception cref="FormatException">It names no header, or the format has too many.</exception>
+    /// <exception cref="FormatException">A mask is invalid, or the format has too many variables.</exception>
     public LogValueWriter Add(string expression)
     {
         if (ExpressionPattern().Match(expression) is not { Success: true } match)
         {
-            throw new FormatException($"%{expression}: expected %[hdr(NAME)] or %[fhdr(NAME)], for example: %{{+Q}}[hdr(User-Agent)]. "
-                + "An address can be masked, as in %[src,ipmask(24,48)]");
+            var position = Values.Count;
+            Values.Add($"%{expression}");
+            ValidateCount(expression);
+            return (ref line, in record, text, _) =>
+                Write(ref line, RequestDetails.Get(record, text, (RequestDetail)(_headers.Count + position)), mask: null);
         }
 
         var masks = match.Groups["masks"];
@@ -37,13 +46,15 @@ internal sealed partial class HeaderVariables
         if (!_headers.Contains(header))
             _headers.Add(header);
         var index = _headers.IndexOf(header);
-        if (index >= RequestDetails.MaxHeaders)
-        {
-            var limit = RequestDetails.MaxHeaders - RequestDetails.HeaderNames.Length;
-            throw new FormatException($"%{expression}: a format can have at most {limit} headers besides User-Agent and Referer");
-        }
-
+        ValidateCount(expression);
         return (ref line, in record, text, _) => Write(ref line, RequestDetails.Get(record, text, (RequestDetail)index), mask);
+    }
+
+    private void ValidateCount(string expression)
+    {
+        var limit = RequestDetails.MaxHeaders - RequestDetails.HeaderNames.Length;
+        if (_headers.Count + Values.Count > RequestDetails.MaxHeaders)
+            throw new FormatException($"%{expression}: a format can have at most {limit} such variables besides User-Agent and Referer");
     }
 
     private static void WriteSource(ref LogLineWriter line, in SessionRecord record, AddressMask? mask)

@@ -43,6 +43,9 @@ public sealed partial class LogFormat
     /// <summary>False if all lines are the same.</summary>
     public bool HasVariables => _parts.Exists(part => part.Variable is not null);
 
+    /// <summary>See <see cref="HeaderVariables.Values"/>. <see cref="Parse"/> does not validate them.</summary>
+    public IReadOnlyList<string> Values { get; private set; } = [];
+
     /// <summary>The headers to capture for <see cref="RequestDetails"/>; null if the format reads no details.</summary>
     internal HeaderCaptures? Details { get; private set; }
 
@@ -99,7 +102,9 @@ public sealed partial class LogFormat
 
             if (text.AsSpan(i + 1).StartsWith('['))
             {
-                var last = text.IndexOf(']', i) is >= 0 and var bracket ? bracket : text.Length - 1;
+                var last = BracketsPattern().Match(text, i + 1) is { Success: true } call
+                    ? i + call.Length
+                    : throw new FormatException("%[: the closing bracket is missing");
                 format.AddText(literal);
                 format._parts.Add(new([], headers.Add(text[(i + 1)..(last + 1)]), flags));
                 format.NeedsWholeLine = needsDetails = true;
@@ -129,7 +134,7 @@ public sealed partial class LogFormat
         format.AddText(literal);
         if (needsDetails)
         {
-            format.Details = headers.CreateCaptures();
+            (format.Details, format.Values) = (headers.CreateCaptures(), headers.Values);
             format.FindSeparators();
         }
 
@@ -199,6 +204,10 @@ public sealed partial class LogFormat
 
     [GeneratedRegex(@"^(?:[+-][QEMX]|[, ])*\z")]
     private static partial Regex FlagListPattern();
+
+    // A converter's regular expression may have brackets too.
+    [GeneratedRegex(@"\G\[(?:[^\[\]]|\[[^\]]*\])*\]")]
+    private static partial Regex BracketsPattern();
 
     // Matches the start of a JSON log format: an opening brace and a quoted key, optionally after a prefix such as "@cee:" or %{+E}o.
     [GeneratedRegex("""\{\s*(?:%\{[^}]*\}o\s*)?"[^"]*"\s*:""")]

@@ -29,12 +29,13 @@ internal sealed class RecordMasker(AddressMask mask)
         writer.Add(text[..http.LineLength]);
         record.Http.RequestHeadersLength = Write(ref writer, http.RequestHeaders(text), record.HttpSettings?.RequestCaptures ?? []);
         record.Http.ResponseHeadersLength = Write(ref writer, http.ResponseHeaders(text), record.HttpSettings?.ResponseCaptures ?? []);
-        record.Http.DetailsLength = Write(ref writer, http.Details(text), record.Format.Details?.Headers ?? []);
+        record.Http.DetailsLength = Write(ref writer, http.Details(text), record.Format.Details?.Headers ?? [], record.Format.Values.Count);
         return _text.AsSpan(0, writer.Length);
     }
 
+    /// <param name="others">The number of request values after the headers. Any of them may have an address.</param>
     /// <returns>The number of bytes written.</returns>
-    private int Write(scoped ref HeadWriter writer, scoped ReadOnlySpan<byte> values, ImmutableArray<HeaderCapture> headers)
+    private int Write(scoped ref HeadWriter writer, scoped ReadOnlySpan<byte> values, ImmutableArray<HeaderCapture> headers, int others = 0)
     {
         var start = writer.Length;
         var index = 0;
@@ -43,7 +44,9 @@ internal sealed class RecordMasker(AddressMask mask)
             if (index > 0)
                 writer.Add(RequestLogText.Separator);
             if (index < headers.Length && ForwardingHeaders.Contains(headers[index].Name))
-                WriteMasked(ref writer, values[range]);
+                WriteMasked(ref writer, values[range], isAddressList: true);
+            else if (index >= headers.Length && index < headers.Length + others)
+                WriteMasked(ref writer, values[range], isAddressList: false);
             else
                 writer.Add(values[range]);
             index++;
@@ -52,12 +55,12 @@ internal sealed class RecordMasker(AddressMask mask)
         return writer.Length - start;
     }
 
-    private void WriteMasked(scoped ref HeadWriter writer, scoped ReadOnlySpan<byte> value)
+    private void WriteMasked(scoped ref HeadWriter writer, scoped ReadOnlySpan<byte> value, bool isAddressList)
     {
         while (true)
         {
             var end = value.IndexOfAny(Separators);
-            WriteWord(ref writer, end < 0 ? value : value[..end]);
+            WriteWord(ref writer, end < 0 ? value : value[..end], isAddressList);
             if (end < 0)
                 return;
             writer.Add(value[end]);
@@ -65,8 +68,8 @@ internal sealed class RecordMasker(AddressMask mask)
         }
     }
 
-    /// <summary>A word that resembles an address but is none, such as one that the capture has truncated, becomes a dash.</summary>
-    private void WriteWord(scoped ref HeadWriter writer, scoped ReadOnlySpan<byte> word)
+    /// <summary>In a list of addresses, a word that only resembles one, as after truncation, becomes a dash.</summary>
+    private void WriteWord(scoped ref HeadWriter writer, scoped ReadOnlySpan<byte> word, bool isAddressList)
     {
         var colons = word.Count((byte)':');
         if (colons < 2 && !(word is [>= (byte)'0' and <= (byte)'9', ..] && word.Contains((byte)'.')))
@@ -80,6 +83,6 @@ internal sealed class RecordMasker(AddressMask mask)
         var start = writer.Length;
         writer.Add(end < 0 ? word : word[..end]);
         if (!mask.TryApply(ref writer, start))
-            writer.Add((byte)'-');
+            writer.Add(isAddressList ? "-"u8 : word);
     }
 }

@@ -11,7 +11,7 @@ internal enum RequestDetail
     TraceParent,
 }
 
-/// <summary>Reads the details in the text of a record: each <see cref="RequestDetail"/>, further headers, and the user.</summary>
+/// <summary>Reads the details in the text of a record: each <see cref="RequestDetail"/>, further headers, values, and the user.</summary>
 internal static class RequestDetails
 {
     /// <summary>In bytes. Longer values are truncated.</summary>
@@ -30,14 +30,6 @@ internal static class RequestDetails
     {
         var details = record.Http.Details(text);
         return details[(details.LastIndexOf(RequestLogText.Separator) + 1)..];
-    }
-
-    /// <summary>Writes the text of a record that has no request, only a user. Returns its length.</summary>
-    public static int WriteUserOnly(ReadOnlySpan<byte> user, Span<byte> text)
-    {
-        text[..MaxHeaders].Fill(RequestLogText.Separator);
-        user.CopyTo(text[MaxHeaders..]);
-        return MaxHeaders + user.Length;
     }
 
     /// <summary>Returns one of several values that are separated by <see cref="RequestLogText.Separator"/>, or empty.</summary>

@@ -40,6 +40,13 @@ internal sealed class RequestLogText
     public void AddDetails(HeaderCaptures headers, RequestHead head, ReadOnlySpan<byte> bytes) =>
         DetailsLength = headers.Write(head, bytes, _bytes.AsSpan(^MaxDetailsLength));
 
+    /// <summary>Appends the values of the format, each after a separator, to the headers of <see cref="AddDetails"/>.</summary>
+    public void AddValues(ReadOnlySpan<byte> values)
+    {
+        if (DetailsLength > 0 && values.TryCopyTo(_bytes.AsSpan(^MaxDetailsLength)[DetailsLength..]))
+            DetailsLength += values.Length;
+    }
+
     /// <summary>Returns the request line, the captured request and response headers, and the details. Call it once per request.</summary>
     /// <param name="user">The authenticated user, or empty.</param>
     public ReadOnlySpan<byte> Complete(ReadOnlySpan<byte> user)

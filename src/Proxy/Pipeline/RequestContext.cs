@@ -257,7 +257,21 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         return true;
     }
 
-    public MessageView ViewOriginal(bool isFinal) => Original!.View(isFinal ? Original.ChangesIfAny : null);
+    public MessageView ViewRequest(bool isFinal) => View(isFinal ? ChangesIfAny : null);
+
+    public MessageView ViewOriginal(bool isFinal) => Original!.ViewRequest(isFinal);
+
+    /// <summary>Returns the request after all rules, with the variables that response rules have set.</summary>
+    public MessageView ViewForLog()
+    {
+        if (_responseChanges is { Variables: { Length: > 0 } latest })
+        {
+            Changes.Variables.Clear();
+            Changes.Variables.TryAppend(latest.All);
+        }
+
+        return ViewRequest(isFinal: true);
+    }
 
     /// <inheritdoc cref="RequestCounts.OnRefused"/>
     public int OnRefusedByLimit() => _counts?.OnRefused(loop.Now) ?? 0;

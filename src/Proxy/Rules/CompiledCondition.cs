@@ -24,6 +24,7 @@ internal abstract class CompiledCondition
         HttpCondition.Text text => new TextCondition(text, environment.ConditionBuffer),
         HttpCondition.HeaderCount count => new HeaderCountCondition(count),
         HttpCondition.HeaderNumber number => new HeaderNumberCondition(number),
+        HttpCondition.Number number => new NumberCondition(number, environment.ConditionBuffer),
         HttpCondition.Percent percent => new PercentCondition(percent, environment.ConditionBuffer),
         HttpCondition.Source source => new SourceAddressCondition(source),
         HttpCondition.ServersBelow below => new ServerCountCondition(environment.GetBackend(below.Backend), below.Count),
@@ -129,6 +130,18 @@ internal abstract class CompiledCondition
             }
 
             return false;
+        }
+    }
+
+    private sealed class NumberCondition(HttpCondition.Number test, byte[] buffer) : CompiledCondition
+    {
+        private readonly TextFormat _value = TextFormat.Parse($"%[{test.Value}]");
+
+        public override bool Evaluate(in MessageView message)
+        {
+            var text = new HeadWriter(buffer);
+            _value.Write(ref text, message);
+            return text.Length > 0 && LeadingNumber.Read(text.Written) is var number && number >= test.First && number <= test.Last;
         }
     }
 

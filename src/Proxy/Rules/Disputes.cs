@@ -45,11 +45,7 @@ internal sealed class Disputes(RuleEnvironment environment)
     {
         if (!matches)
             return Values.TryAdd(variable, message);
-        var before = Values.Length;
         message.TryGetVariable(variable.LowerName, out var value);
-        if (Values.TryAppend(variable.Name) && Values.TryAppend(": "u8) && Values.TryAppend(value) && Values.TryAppend("\r\n"u8))
-            return true;
-        Values.Truncate(before);
-        return false;
+        return Values.TryAdd(variable.Name, value);
     }
 }

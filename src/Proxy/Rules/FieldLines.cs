@@ -20,9 +20,6 @@ internal sealed class FieldLines(RuleEnvironment environment)
         _bytes.Return();
     }
 
-    /// <summary>Removes everything after an offset.</summary>
-    public void Truncate(int before) => Length = before;
-
     /// <summary>Appends complete lines. Returns false if they do not fit.</summary>
     public bool TryAppend(scoped ReadOnlySpan<byte> lines)
     {
@@ -41,14 +38,18 @@ internal sealed class FieldLines(RuleEnvironment environment)
     }
 
     /// <summary>Appends a line. Returns false if it does not fit.</summary>
+    public bool TryAdd(ReadOnlySpan<byte> name, scoped ReadOnlySpan<byte> value) =>
+        Length + name.Length + value.Length + ": \r\n".Length <= environment.Memory.BufferSize
+        && TryAppend(name) && TryAppend(": "u8) && TryAppend(value) && TryAppend("\r\n"u8);
+
+    /// <summary>Appends a line. Returns false if it does not fit.</summary>
     /// <param name="matched">The text that the rule's pattern has just matched.</param>
-    public bool TryAdd(
-        FieldTemplate template, scoped in MessageView message, scoped ReadOnlySpan<byte> matched = default, UriForm form = default)
+    public bool TryAdd(FieldTemplate template, scoped in MessageView message, scoped ReadOnlySpan<byte> matched = default)
     {
         var writer = new HeadWriter(environment.ActionBuffer);
         writer.Add(template.Name);
         writer.Add(": "u8);
-        template.Text.Write(ref writer, message, template.Pattern, matched, form);
+        template.Text.Write(ref writer, message, template.Pattern, matched);
         writer.Add("\r\n"u8);
         return !writer.Overflowed && TryAppend(writer.Written);
     }

@@ -75,7 +75,7 @@ internal sealed class GuardCondition(HttpCondition condition, CompiledCondition 
 
     public override bool Evaluate(in MessageView message)
     {
-        if (message.Request is not { NormalizesPath: true })
+        if ((message.Request ?? message.State?.Head) is not { NormalizesPath: true })
             return test.Evaluate(message);
         // An allow rule for the requested name would skip the guards of the other one.
         var name = message.State?.NameKind ?? NameKind.None;
@@ -88,7 +88,7 @@ internal sealed class GuardCondition(HttpCondition condition, CompiledCondition 
             return !isException;
         if (!message.IsForSite)
             return isException;
-        readings.Load(message.Path);
+        readings.Load(message.Request is null ? message.OfRequest.Path : message.Path);
         for (var i = 0; i < readings.Count; i++)
         {
             if (test.Evaluate(view with { Reading = readings[i], ReadingKind = readings.KindOf(i) }) != isException)

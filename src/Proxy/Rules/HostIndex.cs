@@ -50,7 +50,7 @@ internal sealed class HostIndex
     /// each call, because the previous rule may have changed it.
     /// </summary>
     public int FindNextRule(int position, in MessageView message) =>
-        position >= _runEnds.Length || _runEnds[position] == position || _lists.HasChangedHosts
+        position >= _runEnds.Length || _runEnds[position] == position || _lists.HasChangedHosts || message.Request is null
             ? position
             : SearchByHost(position, message);
 

@@ -1,4 +1,5 @@
 using HaActors.Net.Native.Network;
+using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Limits;
 using HaActors.Proxy.Log;
@@ -48,6 +49,8 @@ internal interface IRequestState
 {
     ref RequestId Id { get; }
 
+    RequestHead Head { get; }
+
     /// <summary>The name that a basic-auth rule has verified, or null.</summary>
     byte[]? User { get; }
 
@@ -74,6 +77,9 @@ internal interface IRequestState
     NameKind NameKind { get; }
 
     TrackedRates Tracked { get; }
+
+    /// <summary>Returns the request as it was received, or after all rules so far.</summary>
+    MessageView ViewRequest(bool isFinal);
 
     /// <summary>In a replay: returns the original, as it was received or after all rules.</summary>
     MessageView ViewOriginal(bool isFinal);

@@ -152,9 +152,12 @@ internal sealed class MessageChanges(RuleEnvironment environment)
     {
         if (!isDisputed)
             Disputes?.Values.Remove(template.LowerName, before: Disputes.Values.Length);
+        var sent = new HeadWriter(environment.ActionBuffer);
+        var normalized = new HeadWriter(environment.ConditionBuffer);
+        template.Text.WriteVariable(ref sent, ref normalized, message);
         if (message.Request is { NormalizesPath: true } or { NormalizesHost: true })
-            SetVariable(NormalizedVariables, template, message, UriForm.Normalized);
-        SetVariable(Variables, template, message, UriForm.Forwarded);
+            Store(NormalizedVariables, template, normalized);
+        Store(Variables, template, sent);
     }
 
     /// <summary>Replaces the path, and applies the rule's query if it has one.</summary>
@@ -247,15 +250,14 @@ internal sealed class MessageChanges(RuleEnvironment environment)
         Normalized.Reset();
     }
 
-    private void SetVariable(FieldLines variables, FieldTemplate template, scoped in MessageView message, UriForm form)
+    private void Store(FieldLines variables, FieldTemplate template, scoped in HeadWriter value)
     {
-        var before = variables.Length;
-        Failed |= !variables.TryAdd(template, message, form: form);
         // As in HAProxy, an empty result, such as a missing header, leaves the previous value in place.
-        if (variables.Length == before + template.Name.Length + ": \r\n".Length)
-            variables.Truncate(before);
-        else
-            variables.Remove(template.LowerName, before);
+        if (value is { Length: 0, Overflowed: false })
+            return;
+        var before = variables.Length;
+        Failed |= value.Overflowed || !variables.TryAdd(template.Name, value.Written);
+        variables.Remove(template.LowerName, before);
     }
 
     private void Remove(ReadOnlySpan<byte> name, scoped in MessageView message, int before)

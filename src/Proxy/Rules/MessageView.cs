@@ -30,6 +30,11 @@ internal readonly ref struct MessageView(
     /// <summary>The request that is being processed. Null for connection rules.</summary>
     public IRequestState? State { get; init; }
 
+    /// <summary>For a response, its request. It has the changes of the request's rules if this view has those of the response's.</summary>
+    public MessageView OfRequest => Request is null && State is { } state
+        ? state.ViewRequest(isFinal: changes is not null) with { Role = Role, ReadingKind = ReadingKind, Reading = Reading }
+        : this;
+
     public bool IsForSite => State is { IsForSite: true };
 
     /// <summary>Set by a <see cref="GuardCondition"/> for its tests, like the next three.</summary>

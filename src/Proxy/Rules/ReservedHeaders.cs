@@ -35,21 +35,26 @@ internal sealed class ReservedHeaders(IEnumerable<string> names, IEnumerable<str
     private readonly string[] _names = [.. names];
     private readonly string[] _exactOnly = [.. exactOnly ?? []];
 
+    /// <summary>Headers that rules replace. Servers do not get their spellings with underscores, but rules can still read those.</summary>
+    private string[] Replaced { get; init; } = [];
+
     /// <summary>Returns the headers of a frontend or backend. Null if there are none, so that requests can skip the check.</summary>
     public static ReservedHeaders? CreateIfAny(HttpRuleSettings settings, IEnumerable<string> more)
     {
         List<string> names = [.. settings.Rules.SelectMany(rule => rule.IdentityHeaders()), .. more];
         List<string> exactOnly = settings.ForwardedFor ? ["X-Forwarded-For", "X-Forwarded-Proto"] : [];
+        var replaced = settings.Rules.Select(rule => rule.Action.ReplacedHeader).OfType<string>().Distinct().ToArray();
         if (settings is HttpPoolSettings { Route: { } route })
         {
             names.AddRange(route.IdentityHeaders);
             names.AddRange(route.Target == RouteTarget.Servers ? ClientHeaders : []);
             exactOnly.AddRange(route.Target == RouteTarget.Servers ? [PrefixHeader] : []);
             exactOnly.AddRange(route.RequestHeaders.Select(header => header.Name));
-            exactOnly.AddRange(settings.Rules.Select(rule => rule.Action.ReplacedHeader).OfType<string>());
+            exactOnly.AddRange(replaced);
+            replaced = [];
         }
 
-        return names.Count + exactOnly.Count == 0 ? null : new ReservedHeaders(names, exactOnly);
+        return names.Count + exactOnly.Count + replaced.Length == 0 ? null : new ReservedHeaders(names, exactOnly) { Replaced = replaced };
     }
 
     /// <summary>Removes the headers from a request. No rule sees them afterwards, even one that reads the request as received.</summary>
@@ -57,8 +62,11 @@ internal sealed class ReservedHeaders(IEnumerable<string> names, IEnumerable<str
     {
         foreach (ref var field in head.Fields)
         {
-            if (Contains(bytes.Slice(field.Start, field.NameLength)))
+            var name = bytes.Slice(field.Start, field.NameLength);
+            if (Contains(name))
                 (field.NameLength, field.Dropped, field.Removed) = (0, true, true);
+            else if (Replaced.Length > 0 && name.ContainsAny((byte)'_', (byte)'.') && IsOtherSpelling(name, Replaced))
+                field.Dropped = true;
         }
     }
 
@@ -70,7 +78,12 @@ internal sealed class ReservedHeaders(IEnumerable<string> names, IEnumerable<str
                 return true;
         }
 
-        foreach (var exact in _exactOnly)
+        return IsOtherSpelling(name, _exactOnly);
+    }
+
+    private static bool IsOtherSpelling(ReadOnlySpan<byte> name, string[] headers)
+    {
+        foreach (var exact in headers)
         {
             if (IsSameName(name, exact) && !Ascii.EqualsIgnoreCase(name, exact))
                 return true;

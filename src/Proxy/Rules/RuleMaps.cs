@@ -1,4 +1,5 @@
 using HaActors.Net.Model;
+using HaActors.Proxy.Log;
 
 namespace HaActors.Proxy.Rules;
 
@@ -16,6 +17,8 @@ internal static class RuleMaps
             Read(condition, found);
         foreach (var limit in frontend.Limits.Where(limit => limit.Key.On == StickKey.Text))
             Add(TextFormat.Parse(limit.Key.Name).Converters, found);
+        foreach (var value in LogFormat.FromSetting(frontend.LogFormat, isHttp: true).Values)
+            Add(TextFormat.Parse(value).Converters, found);
     }
 
     /// <summary>Reads the maps of a backend.</summary>

@@ -25,6 +25,8 @@ internal sealed partial class TextCondition : CompiledCondition
 
     private readonly HttpSubject _subject;
     private readonly byte[] _name;
+    private readonly RequestValue? _value;
+    private readonly bool _readsRequest;
     private readonly bool _isHost;
     private readonly TextMatcher _asWritten;
     private readonly TextMatcher _normalized;
@@ -46,9 +48,13 @@ internal sealed partial class TextCondition : CompiledCondition
         {
             HttpSubject.Host => "host",
             HttpSubject.Cookie or HttpSubject.QueryParameter or HttpSubject.RawCookie or HttpSubject.RawQueryParameter => test.Name,
-            HttpSubject.Constant => test.Name,
             _ => test.Name.ToLowerInvariant(),
         });
+        if (_subject == HttpSubject.Value)
+            (_value, _name) = RequestValue.Parse(test.Name);
+        _readsRequest = _value?.Scope == ValueScope.Request
+            || _subject is HttpSubject.Path or HttpSubject.Url or HttpSubject.Method or HttpSubject.Host or HttpSubject.Cookie
+                or HttpSubject.Query or HttpSubject.QueryParameter or HttpSubject.RawCookie or HttpSubject.RawQueryParameter;
         _isHost = _subject is HttpSubject.Host or HttpSubject.Header or HttpSubject.FullHeader && _name.AsSpan().SequenceEqual("host"u8);
         // The empty list lives for ever, so it cannot own an entry.
         object owner = test.Values.IsEmpty ? test : ImmutableCollectionsMarshal.AsArray(test.Values)!;
@@ -68,19 +74,19 @@ internal sealed partial class TextCondition : CompiledCondition
 
     public override bool Evaluate(in MessageView message) => _subject switch
     {
-        HttpSubject.Path or HttpSubject.Url => message.Request is not null && MatchesInRole(message),
-        HttpSubject.Method => message.Request is { } request && _asWritten.Matches(request.MethodText(message.Bytes)),
+        _ when _readsRequest && message.Request is null => message.State is not null && MatchesRequestOf(message),
+        HttpSubject.Path or HttpSubject.Url => MatchesInRole(message),
+        HttpSubject.Method => _asWritten.Matches(message.Request!.MethodText(message.Bytes)),
         HttpSubject.Variable => MatchesVariable(message),
         HttpSubject.ServerName => MatchesServerName(message.Preface.ServerName),
         HttpSubject.TerminatedServerName => MatchesServerName(message.TlsServerName),
         HttpSubject.Alpn => MatchesProtocol(message.Preface.Protocols),
         HttpSubject.User => !message.User.IsEmpty && _asWritten.Matches(message.User),
-        HttpSubject.ClientSubject => MatchesClientSubject(message.Client),
-        HttpSubject.Constant => _asWritten.Matches(_name),
+        HttpSubject.Value => MatchesRequestValue(message),
         HttpSubject.Cookie => MatchesCookie(message),
-        HttpSubject.Query => message.Request is not null && MatchesQuery(message),
-        HttpSubject.QueryParameter => message.Request is not null && MatchesParameter(message.Query),
-        HttpSubject.RawQueryParameter => message.Request is not null && MatchesRawParameter(message.Query),
+        HttpSubject.Query => MatchesQuery(message),
+        HttpSubject.QueryParameter => MatchesParameter(message.Query),
+        HttpSubject.RawQueryParameter => MatchesRawParameter(message.Query),
         HttpSubject.RawCookie => MatchesRawCookie(message),
         _ => MatchesHeader(message),
     };
@@ -90,7 +96,7 @@ internal sealed partial class TextCondition : CompiledCondition
 
     private ValueForms CreateForms(HttpCondition.Text test)
     {
-        var values = _subject is HttpSubject.QueryParameter or HttpSubject.User or HttpSubject.ClientSubject
+        var values = _subject is HttpSubject.QueryParameter or HttpSubject.User or HttpSubject.Value
             ? test.Values.Select(Encoding.UTF8.GetBytes)
             : test.Values.SelectMany(Patterns.Encode);
         var isTarget = _subject is HttpSubject.Path or HttpSubject.Url;
@@ -119,10 +125,14 @@ internal sealed partial class TextCondition : CompiledCondition
     private bool MatchesServerName(ReadOnlySpan<byte> name) =>
         !name.IsEmpty && (_asWritten.Matches(name) || (name[^1] == '.' && _asWritten.Matches(name.TrimEnd((byte)'.'))));
 
-    private bool MatchesClientSubject(IRuleClient client)
+    // Not inlined, so that requests do not pay for the second view.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private bool MatchesRequestOf(in MessageView response) => Evaluate(response.OfRequest);
+
+    private bool MatchesRequestValue(in MessageView message)
     {
-        var subject = new HeadWriter(_buffer);
-        return ClientSubject.TryWrite(ref subject, client, _name) && !subject.Overflowed && _asWritten.Matches(subject.Written);
+        var text = new HeadWriter(_buffer);
+        return _value!.Write(ref text, message, _name, UriForm.Forwarded) && !text.Overflowed && _asWritten.Matches(text.Written);
     }
 
     private bool MatchesProtocol(ReadOnlySpan<byte> protocols)

@@ -1,6 +1,6 @@
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Matching;
-using Part = HaActors.Net.Syntax.TemplatePart;
+using Part = HaActors.Proxy.Rules.ValueKind;
 
 namespace HaActors.Proxy.Rules;
 
@@ -13,20 +13,14 @@ public sealed partial class TextFormat
     // One client usually has a whole /64.
     private static readonly AddressMask ClientNetwork = new(32, 64);
 
-    /// <summary>True if all placeholders describe the connection.</summary>
-    public bool IsOfConnection => _parts.All(part => part.Part < Part.Variable);
-
-    /// <summary>True if a placeholder has its value from an earlier rule.</summary>
-    public bool NeedsRules => _parts.Any(part => part.Part is Part.Variable or Part.User);
-
     /// <summary>Returns the number of combinations of the request's values, or a number above the maximum.</summary>
     internal int CountKeys(scoped in MessageView message, bool isRaw, int max)
     {
         var count = 1;
-        foreach (var (part, name, _) in _parts)
+        foreach (var (value, name, _) in _parts)
         {
-            if (MayRepeat(part, name))
-                count = Math.Min(count * FindValue(message, part, name, isRaw, 0, out _), max + 1);
+            if (MayRepeat(value.Kind, name))
+                count = Math.Min(count * FindValue(message, value.Kind, name, isRaw, 0, out _), max + 1);
         }
 
         return count;
@@ -36,9 +30,9 @@ public sealed partial class TextFormat
     /// <param name="index">Below <see cref="CountKeys"/>.</param>
     internal bool TryWriteKey(scoped ref HeadWriter writer, scoped in MessageView message, bool isRaw, int index)
     {
-        foreach (var (part, name, converters) in _parts)
+        foreach (var (source, name, converters) in _parts)
         {
-            var start = writer.Length;
+            var (part, start) = (source.Kind, writer.Length);
             if (MayRepeat(part, name))
             {
                 var count = FindValue(message, part, name, isRaw, 0, out _);
@@ -54,7 +48,7 @@ public sealed partial class TextFormat
             }
             else
             {
-                WriteSingleKey(ref writer, message, part, name, isRaw, converters);
+                WriteSingleKey(ref writer, message, source, name, isRaw, converters);
                 // A URL is complete without its query, and in HTTP/1.0 without its host.
                 if (writer.Length == start && (part is not (Part.Query or Part.Host) || _parts.Length == 1))
                     return false;
@@ -84,17 +78,16 @@ public sealed partial class TextFormat
     }
 
     private static void WriteSingleKey(
-        scoped ref HeadWriter writer, scoped in MessageView message, Part part, byte[] name, bool isRaw, TextConverter[] converters)
+        scoped ref HeadWriter writer, scoped in MessageView message, RequestValue value, byte[] name, bool isRaw,
+        TextConverter[] converters)
     {
-        var start = writer.Length;
+        var (part, start) = (value.Kind, writer.Length);
         if (part == Part.Literal)
             writer.Add(name);
-        else if (part == Part.ClientSubject)
-            ClientSubject.TryWrite(ref writer, message.Client, name);
         else if (part is Part.Path or Part.Uri)
             WritePathKey(ref writer, message, normalizes: !isRaw && message.Request!.NormalizesPath);
         else if (part != Part.Query)
-            WriteSample(ref writer, message, part, name, [], isRaw ? UriForm.Forwarded : UriForm.Normalized);
+            WriteSample(ref writer, message, value, name, [], isRaw ? UriForm.Forwarded : UriForm.Normalized);
         if (part == Part.Source && !isRaw && converters.Length == 0)
             ClientNetwork.TryApply(ref writer, start);
         if (part is not (Part.Query or Part.Uri) || (!isRaw && message.Query.Length == 1))

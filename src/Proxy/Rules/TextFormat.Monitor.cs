@@ -2,7 +2,7 @@ using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Wire.Http1;
-using Part = HaActors.Net.Syntax.TemplatePart;
+using Part = HaActors.Proxy.Rules.ValueKind;
 
 namespace HaActors.Proxy.Rules;
 
@@ -15,10 +15,10 @@ public sealed partial class TextFormat
     {
         var format = Parse($"?{template}").SplitTarget().Query!;
         var writer = new HeadWriter(new byte[NodeSettings.MinBufferSize]);
-        foreach ((var part, var text, var converters) in format._parts)
+        foreach (var (value, text, converters) in format._parts)
         {
-            var start = writer.Length;
-            writer.Add(part == Part.Literal ? text : ReadSample(part, text, page));
+            var (part, start) = (value.Kind, writer.Length);
+            writer.Add(part == Part.Literal ? text : ReadSample(value, text, page));
             TextConverter.ApplyAll(converters, ref writer, start, exists: false);
             if (part != Part.Literal)
                 EscapeInQuery(ref writer, start, part, converters);
@@ -30,9 +30,9 @@ public sealed partial class TextFormat
 
     private static string QueryOf(HttpProbeSettings request) => request.Uri.Text.Split('?', 2).ElementAtOrDefault(1) ?? "";
 
-    private static ReadOnlySpan<byte> ReadSample(Part part, byte[] name, PageProbeSettings page)
+    private static ReadOnlySpan<byte> ReadSample(RequestValue source, byte[] name, PageProbeSettings page)
     {
-        var request = page.Request;
+        var (part, request) = (source.Kind, page.Request);
         if (part == Part.Parameter)
         {
             ReadOnlySpan<byte> query = Encoding.UTF8.GetBytes($"?{QueryOf(request)}");
@@ -45,11 +45,11 @@ public sealed partial class TextFormat
             Part.Path => request.Uri.Path,
             Part.Query => QueryOf(request),
             Part.Uri => request.Uri.Text,
-            Part.Method => request.Method,
+            _ when source.Name == "method" => request.Method,
             Part.Host => request.Host ?? "",
             Part.Header or Part.FullHeader => fields.LastOrDefault(field => Ascii.EqualsIgnoreCase(name, field[0]))?[1] ?? "",
             Part.Source => "127.0.0.1",
-            Part.Tls => page.IsSecure ? "1" : "0",
+            _ when source.Name == "ssl_fc" => page.IsSecure ? "1" : "0",
             _ => "",
         });
     }

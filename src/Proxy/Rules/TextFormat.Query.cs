@@ -1,5 +1,5 @@
 using HaActors.Net.Wire.Http1;
-using Part = HaActors.Net.Syntax.TemplatePart;
+using Part = HaActors.Proxy.Rules.ValueKind;
 
 namespace HaActors.Proxy.Rules;
 
@@ -20,7 +20,7 @@ public sealed partial class TextFormat
     /// <summary>Splits a target at its first literal question mark. As in nginx, one at the end drops the request's parameters.</summary>
     internal (TextFormat Path, TextFormat? Query) SplitTarget()
     {
-        var index = Array.FindIndex(_parts, part => part.Part == Part.Literal && part.Text.Contains((byte)'?'));
+        var index = Array.FindIndex(_parts, part => part.Value.Kind == Part.Literal && part.Text.Contains((byte)'?'));
         if (index < 0)
             return (this, null);
         var mark = Array.IndexOf(_parts[index].Text, (byte)'?');
@@ -28,7 +28,7 @@ public sealed partial class TextFormat
         var query = _parts[index..];
         path[^1].Text = path[^1].Text[..mark];
         query[0].Text = query[0].Text[(mark + 1)..];
-        var dropsParameters = _parts[^1] is (Part.Literal, [.., (byte)'?'], _);
+        var dropsParameters = _parts[^1] is ({ Kind: Part.Literal }, [.., (byte)'?'], _);
         if (dropsParameters && query[^1].Text.Length > 0)
             query[^1].Text = query[^1].Text[..^1];
         return (new TextFormat(path), new TextFormat(query) { IsQuery = true, KeepsParameters = !dropsParameters });
@@ -49,6 +49,6 @@ public sealed partial class TextFormat
         if (part is Part.Query or Part.Parameter && !isDecoded)
             ValueEscaping.ForQuery(ref writer, start);
         else
-            ValueEscaping.ForParameter(ref writer, start, keepsEscapes: !isDecoded && part != Part.ClientSubject);
+            ValueEscaping.ForParameter(ref writer, start, keepsEscapes: !isDecoded && part != Part.Bytes);
     }
 }

@@ -1,39 +1,37 @@
+using System.Runtime.CompilerServices;
 using System.Text;
-using HaActors.Net.Common;
-using HaActors.Net.Syntax;
 using HaActors.Net.Wire.Http1;
-using HaActors.Proxy.Log;
 using HaActors.Proxy.Matching;
-using Part = HaActors.Net.Syntax.TemplatePart;
+using Part = HaActors.Proxy.Rules.ValueKind;
 
 namespace HaActors.Proxy.Rules;
 
 /// <summary>
-/// A rule's text with placeholders in HAProxy syntax, such as <c>%[hdr(host),field(1,:),lower]</c>. See <see cref="TemplateSyntax"/>.
+/// A rule's text with placeholders in HAProxy syntax, such as <c>%[hdr(host),field(1,:),lower]</c>. See <see cref="RequestValues"/>.
 /// </summary>
 public sealed partial class TextFormat
 {
-    private readonly (Part Part, byte[] Text, TextConverter[] Converters)[] _parts;
+    private static readonly RequestValue LiteralPart =
+        new("", "", "", ValueScope.Connection, static (scoped ref _, scoped in _, _, _) => false) { Kind = Part.Literal };
 
-    private TextFormat((Part, byte[], TextConverter[])[] parts) => _parts = parts;
+    private static readonly RequestValue GroupPart = LiteralPart with { Kind = Part.Group };
+
+    private readonly (RequestValue Value, byte[] Text, TextConverter[] Converters)[] _parts;
+
+    private TextFormat((RequestValue, byte[], TextConverter[])[] parts) => _parts = parts;
 
     private bool IsVariable { get; init; }
 
     /// <summary>The literal parts, without placeholders.</summary>
     public string Literal =>
-        string.Concat(_parts.Where(part => part.Part == Part.Literal).Select(part => Encoding.Latin1.GetString(part.Text)));
+        string.Concat(_parts.Where(part => part.Value.Kind == Part.Literal).Select(part => Encoding.Latin1.GetString(part.Text)));
 
     internal IEnumerable<TextConverter> Converters => _parts.SelectMany(part => part.Converters);
 
-    /// <summary>True if the text contains a placeholder that is available only in requests.</summary>
-    public bool NeedsRequest =>
-        _parts.Any(part => part.Part is Part.Method or Part.Path or Part.Query or Part.Uri or Part.Host or Part.Cookie or Part.Parameter);
+    /// <summary>The first scope in which all placeholders have a value.</summary>
+    public ValueScope Scope => Values.Select(value => value.Scope).DefaultIfEmpty().Max();
 
-    /// <summary>True if the text contains a placeholder that is available only after a backend has been selected.</summary>
-    public bool NeedsBackend => _parts.Any(part => part.Part is Part.Backend or Part.Server);
-
-    /// <summary>True if the text contains a placeholder that is available only in responses.</summary>
-    public bool NeedsResponse => _parts.Any(part => part.Part == Part.Server);
+    public IEnumerable<RequestValue> Values => _parts.Select(part => part.Value);
 
     /// <summary>Like <see cref="Parse"/>, but returns null for an invalid placeholder.</summary>
     public static TextFormat? TryParse(string text, bool hasGroups = false)
@@ -55,7 +53,7 @@ public sealed partial class TextFormat
     /// <exception cref="FormatException">A placeholder is invalid, or its map cannot be read.</exception>
     public static TextFormat Parse(string text, bool hasGroups = false)
     {
-        var parts = new List<(Part, byte[], TextConverter[])>();
+        var parts = new List<(RequestValue, byte[], TextConverter[])>();
         var literal = new StringBuilder();
         for (var i = 0; i < text.Length; i++)
         {
@@ -63,7 +61,7 @@ public sealed partial class TextFormat
             {
                 i++;
                 if (char.IsAsciiDigit(text[i]))
-                    Add((Part.Group, [(byte)(text[i] - '0')], []));
+                    Add((GroupPart, [(byte)(text[i] - '0')], []));
                 else
                     literal.Append(text[i]);
             }
@@ -89,10 +87,10 @@ public sealed partial class TextFormat
         Add(null);
         return new TextFormat([.. parts]);
 
-        void Add((Part, byte[], TextConverter[])? place)
+        void Add((RequestValue, byte[], TextConverter[])? place)
         {
             if (literal.Length > 0)
-                parts.Add((Part.Literal, Encoding.Latin1.GetBytes(literal.ToString()), []));
+                parts.Add((LiteralPart, Encoding.Latin1.GetBytes(literal.ToString()), []));
             literal.Clear();
             if (place is { } known)
                 parts.Add(known);
@@ -102,17 +100,10 @@ public sealed partial class TextFormat
     /// <summary>True if a text may stand in a request target.</summary>
     public static bool IsUrlText(string text) => !text.Any(c => c is ' ' or '#' or > '~');
 
-    /// <summary>Returns the argument of <c>str</c>.</summary>
-    /// <exception cref="FormatException">It is invalid.</exception>
-    public static string ValidateConstant(string text) =>
-        text.Length > 0 && text.All(character => character is > ' ' and <= '~' && !"\"'(),[]{}".Contains(character))
-            ? text
-            : throw new FormatException($"str({text}): must be ASCII without spaces, quotes, commas or brackets");
-
     /// <summary>Returns the template for the value of <c>set-var</c>.</summary>
     internal TextFormat AsVariable() => new(_parts) { IsVariable = true };
 
-    /// <summary>Expands the template for a message. Request placeholders are empty in a response.</summary>
+    /// <summary>Expands the template for a message.</summary>
     /// <param name="pattern">The pattern that supplies the capture groups, if any.</param>
     /// <param name="matched">The text that the pattern has just matched.</param>
     internal void Write(
@@ -128,31 +119,46 @@ public sealed partial class TextFormat
         scoped ref HeadWriter writer, scoped in MessageView message, CapturePattern? pattern, scoped ReadOnlySpan<byte> matched) =>
         WriteParts(ref writer, message, pattern, matched, UriForm.Forwarded, isPath: true);
 
+    /// <summary>Writes the two forms of a variable. Only the placeholders that have both are evaluated twice.</summary>
+    internal void WriteVariable(scoped ref HeadWriter sent, scoped ref HeadWriter normalized, scoped in MessageView message)
+    {
+        foreach (var (value, text, converters) in _parts)
+        {
+            var start = sent.Length;
+            WriteValue(ref sent, message, value, text, converters, UriForm.Forwarded, isInQuery: false);
+            if (HasForms(value.Kind, text))
+                WriteValue(ref normalized, message, value, text, converters, UriForm.Normalized, isInQuery: false);
+            else
+                normalized.Add(sent.Written[start..]);
+        }
+    }
+
     private static bool ReadsMap(TextConverter[] converters) => Array.Exists(converters, static converter => converter.IsMap);
+
+    private static bool HasForms(Part part, byte[] name) =>
+        part is Part.Path or Part.Query or Part.Uri or Part.Variable || IsHost(part, name);
 
     private int WriteParts(
         scoped ref HeadWriter writer, scoped in MessageView message, CapturePattern? pattern, scoped ReadOnlySpan<byte> matched,
         UriForm form, bool isPath)
     {
         var mark = -1;
-        foreach ((var part, var text, var converters) in _parts)
+        foreach (var (value, text, converters) in _parts)
         {
+            if (value.Kind == Part.Literal)
+            {
+                writer.Add(text);
+                continue;
+            }
+
             var start = writer.Length;
             var isInQuery = IsQuery || mark >= 0;
-            if (part == Part.Literal)
-                writer.Add(text);
-            else if (part == Part.Group)
+            if (value.Kind == Part.Group)
                 writer.Add(pattern!.GetGroup(matched, text[0]));
-            else if (part == Part.Query && isInQuery)
-                WriteParameters(ref writer, message.Query, converters);
-            else if (part == Part.ClientSubject)
-                WriteClientSubject(ref writer, message, text, converters);
-            else if (message.Request is not null && ReadsMap(converters))
-                WriteMapLookup(ref writer, message, part, text, converters);
             else
-                WriteSample(ref writer, message, part, text, converters, form);
-            if (isInQuery && part != Part.Literal)
-                EscapeInQuery(ref writer, start, part, converters);
+                WriteValue(ref writer, message, value, text, converters, form, isInQuery);
+            if (isInQuery)
+                EscapeInQuery(ref writer, start, value.Kind, converters);
             else if (isPath && ReadsMap(converters) && writer.Written[start..].Contains((byte)'?'))
                 mark = start + writer.Written[start..].IndexOf((byte)'?');
         }
@@ -160,11 +166,39 @@ public sealed partial class TextFormat
         return mark;
     }
 
-    // As in HAProxy, a missing value is not converted, so a client without a certificate does not get the default of a map.
-    private void WriteClientSubject(scoped ref HeadWriter writer, scoped in MessageView message, byte[] name, TextConverter[] converters)
+    private void WriteValue(
+        scoped ref HeadWriter writer, scoped in MessageView message, RequestValue value, byte[] text, TextConverter[] converters,
+        UriForm form, bool isInQuery)
+    {
+        if (value.Kind == Part.Literal)
+            writer.Add(text);
+        else if (value.Scope == ValueScope.Request && message.Request is null)
+            WriteOfRequest(ref writer, message, value, text, converters, form);
+        else if (value.Kind == Part.Query && isInQuery)
+            WriteParameters(ref writer, message.Query, converters);
+        else if (value.Kind == Part.Bytes)
+            WriteEscaped(ref writer, message, value, text, converters);
+        else if (message.Request is not null && ReadsMap(converters) && HasForms(value.Kind, text))
+            WriteMapLookup(ref writer, message, value, text, converters);
+        else
+            WriteSample(ref writer, message, value, text, converters, form);
+    }
+
+    // Not inlined, so that requests do not pay for the second view.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void WriteOfRequest(
+        scoped ref HeadWriter writer, scoped in MessageView response, RequestValue value, byte[] text, TextConverter[] converters,
+        UriForm form)
+    {
+        if (response.State is not null)
+            WriteValue(ref writer, response.OfRequest, value, text, converters, form, isInQuery: false);
+    }
+
+    private void WriteEscaped(
+        scoped ref HeadWriter writer, scoped in MessageView message, RequestValue value, byte[] name, TextConverter[] converters)
     {
         var start = writer.Length;
-        if (!ClientSubject.TryWrite(ref writer, message.Client, name))
+        if (!value.Write(ref writer, message, name, UriForm.Forwarded))
             return;
         TextConverter.ApplyAll(converters, ref writer, start, exists: true);
         if (IsVariable)
@@ -178,10 +212,10 @@ public sealed partial class TextFormat
     /// normalized form without a port, and the text as it was sent.
     /// </summary>
     private static void WriteMapLookup(
-        scoped ref HeadWriter writer, scoped in MessageView message, Part part, byte[] name, TextConverter[] converters)
+        scoped ref HeadWriter writer, scoped in MessageView message, RequestValue part, byte[] name, TextConverter[] converters)
     {
         var start = writer.Length;
-        if (IsHost(part, name) && WriteSample(ref writer, message, part, name, converters, UriForm.NormalizedWithPort))
+        if (IsHost(part.Kind, name) && WriteSample(ref writer, message, part, name, converters, UriForm.NormalizedWithPort))
             return;
         writer.KeepRange(start, 0, 0);
         if (WriteSample(ref writer, message, part, name, converters, UriForm.Normalized))
@@ -192,27 +226,14 @@ public sealed partial class TextFormat
 
     /// <returns>False if a map had no entry.</returns>
     private static bool WriteSample(
-        scoped ref HeadWriter writer, scoped in MessageView message, Part part, byte[] name, TextConverter[] converters, UriForm form)
+        scoped ref HeadWriter writer, scoped in MessageView message, RequestValue part, byte[] name, TextConverter[] converters,
+        UriForm form)
     {
         var start = writer.Length;
-        var exists = false;
-        if (part is Part.Header or Part.FullHeader)
-            exists = WriteHeader(ref writer, message, name, isWhole: part == Part.FullHeader);
-        else if (part == Part.Variable)
-            WriteVariable(ref writer, message, name, form);
-        else if (part == Part.Constant)
-            writer.Add(name);
-        else if (part == Part.User)
-            writer.Add(message.User);
-        else if (part is Part.RequestId or Part.Uuid or Part.Frontend or Part.Backend or Part.Server)
-            WriteIdentifier(ref writer, part, message);
-        else if (part is Part.Cookie or Part.Parameter)
-            exists = WriteNamedValue(ref writer, part, message, name, needsValue: converters is [{ NeedsValue: true }, ..]);
-        else if (part < Part.Variable)
-            WriteConnectionSample(ref writer, part, message);
-        else if (message.Request is not null)
-            WriteRequestSample(ref writer, part, message, form);
-        if (form != UriForm.Forwarded && IsHost(part, name) && message.Request is { NormalizesHost: true } request)
+        var exists = part.Kind == Part.Parameter && converters is [{ NeedsValue: true }, ..]
+            ? RequestValues.WriteParameter(ref writer, message, name, needsValue: true)
+            : part.Write(ref writer, message, name, form);
+        if (form != UriForm.Forwarded && IsHost(part.Kind, name) && message.Request is { NormalizesHost: true } request)
         {
             var host = request.NormalizeHost(writer.WrittenFrom(start), out var nameLength);
             writer.KeepRange(start, 0, 0);
@@ -225,107 +246,11 @@ public sealed partial class TextFormat
     private static bool IsHost(Part part, ReadOnlySpan<byte> name) =>
         part == Part.Host || (part is Part.Header or Part.FullHeader && name.SequenceEqual("host"u8));
 
-    private static void WriteVariable(scoped ref HeadWriter writer, scoped in MessageView message, ReadOnlySpan<byte> name, UriForm form)
-    {
-        if ((form != UriForm.Forwarded && message.TryGetNormalizedVariable(name, out var value)) || message.TryGetVariable(name, out value))
-            writer.Add(value);
-    }
-
-    /// <returns>False if the request lacks the cookie or parameter.</returns>
-    private static bool WriteNamedValue(
-        scoped ref HeadWriter writer, Part part, scoped in MessageView message, ReadOnlySpan<byte> name, bool needsValue)
-    {
-        if (message.Request is not { } request)
-            return false;
-        var query = message.Query;
-        if (part == Part.Cookie && Cookies.TryFind(message.Bytes, request, name, out var cookie))
-            writer.Add(cookie);
-        else if (part == Part.Parameter && QueryString.TryFindNext(ref query, name, out var parameter, needsValue))
-            writer.Add(parameter);
-        else
-            return false;
-        return true;
-    }
-
-    private static void WriteIdentifier(scoped ref HeadWriter writer, Part part, scoped in MessageView message)
-    {
-        if (part == Part.Uuid)
-            writer.Add(default(RequestId).Format(stackalloc byte[RequestId.Length]));
-        else if (part == Part.Frontend)
-            writer.AddLatin1(message.Client.FrontendName);
-        else if (part == Part.Backend)
-            writer.AddLatin1(message.State?.BackendName);
-        else if (part == Part.Server)
-            writer.AddLatin1(message.State?.ServerName);
-        else if (message.State is { } request)
-            writer.Add(request.Id.Format(stackalloc byte[RequestId.Length]));
-    }
-
-    private static void WriteConnectionSample(scoped ref HeadWriter writer, Part part, scoped in MessageView message)
-    {
-        if (part == Part.ServerName)
-        {
-            // Use the server name only if it has valid host characters. OpenSSL accepts any bytes, including line breaks.
-            if (!message.TlsServerName.ContainsAnyExcept(HeadSyntax.Host))
-                writer.Add(message.TlsServerName);
-            return;
-        }
-
-        if (part is Part.TlsProtocol or Part.TlsCipher)
-        {
-            writer.Add(part == Part.TlsProtocol ? message.TlsProtocol : message.TlsCipher);
-            return;
-        }
-
-        if (part == Part.Tls)
-        {
-            writer.Add(message.IsTls ? (byte)'1' : (byte)'0');
-            return;
-        }
-
-        var name = part is Part.Source or Part.SourcePort ? message.Source : message.Destination;
-        if (part is Part.SourcePort or Part.DestinationPort)
-        {
-            writer.Add(name.Port);
-            return;
-        }
-
-        Span<byte> text = stackalloc byte[AddressText.MaxLength];
-        var length = AddressText.Write(name.AddressBytes, text);
-        writer.Add(text[..length]);
-    }
-
-    /// <returns>False if the message lacks the header.</returns>
-    private static bool WriteHeader(scoped ref HeadWriter writer, scoped in MessageView message, ReadOnlySpan<byte> name, bool isWhole)
-    {
-        ReadOnlySpan<byte> last = default;
-        var exists = false;
-        for (var place = 0; message.TryGetNextHeader(name, ref place, out var value); exists = true)
-            last = value;
-        writer.Add(isWhole ? last : HeaderItems.GetLastItem(last));
-        return exists;
-    }
-
-    private static void WriteRequestSample(scoped ref HeadWriter writer, Part part, scoped in MessageView message, UriForm form)
-    {
-        if (part == Part.Method)
-            writer.Add(message.Request!.MethodText(message.Bytes));
-        else if (part == Part.Host)
-            WriteHeader(ref writer, message, "host"u8, isWhole: true);
-        // The target URI of OPTIONS * has an empty path (RFC 9112 section 3.3).
-        if (part is Part.Path or Part.Uri && !(form == UriForm.Forwarded && message.RawPath is [(byte)'*']))
-            writer.Add(form == UriForm.Forwarded ? message.Path : message.NormalizedPath);
-        if (part is not (Part.Query or Part.Uri))
-            return;
-        var normalized = form == UriForm.Forwarded ? null : message.Normalized;
-        writer.Add(normalized is { Differs: true } ? normalized.Url[normalized.Path.Length..] : message.Query);
-    }
-
-    private static (Part, byte[], TextConverter[]) ParsePlaceholder(string text)
+    private static (RequestValue, byte[], TextConverter[]) ParsePlaceholder(string text)
     {
         var calls = SplitAtCommas(text);
-        var (part, name) = ParseVariable(calls[0]);
-        return (part, Encoding.ASCII.GetBytes(name), TextConverter.ParseAll(calls.Skip(1)));
+        var (value, name) = RequestValue.Parse(calls[0]);
+        return (value, name, TextConverter.ParseAll(calls.Skip(1)));
     }
 
     /// <summary>Splits at commas outside parentheses and brackets.</summary>
@@ -362,19 +287,4 @@ public sealed partial class TextFormat
     }
 
     private static int NestingChange(char character) => character is '(' or '[' ? 1 : character is ')' or ']' ? -1 : 0;
-
-    private static (Part Part, string Name) ParseVariable(string call)
-    {
-        var (word, argument) =
-            call.IndexOf('(') is > 0 and var open && call.EndsWith(')') ? (call[..open], call[(open + 1)..^1]) : (call, "");
-        var variable = TemplateSyntax.VariableTable.FirstOrDefault(each => each.Name == word.Replace('-', '_'));
-        if (variable?.Part == Part.ClientSubject)
-            return (variable.Part, ClientSubject.Validate(argument));
-        if (variable?.Part == Part.Constant)
-            return (variable.Part, ValidateConstant(argument));
-        if (variable is null || variable.Syntax.Contains('(') != (argument.Length > 0))
-            throw new KeywordException(word, "variable", TemplateSyntax.Variables);
-        var name = variable.Part is Part.Cookie or Part.Parameter ? argument : argument.ToLowerInvariant();
-        return (variable.Part == Part.Header && HeaderItems.IsSingleValued(name) ? Part.FullHeader : variable.Part, name);
-    }
 }

@@ -4,6 +4,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Passwords;
 using HaActors.Net.Syntax;
 using HaActors.Proxy.Actions;
+using HaActors.Proxy.Rules;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Config.Tests.Routing;
@@ -66,7 +67,7 @@ public sealed class RuleSyntaxTests
         foreach (var name in new[] { "users", "robots.txt", "sites.map" })
             files.Write(name, "");
         var rules = RuleAction.Keywords.ToLookup(entry => entry.Stages.Contains(RuleKind.Request), entry => entry.Example);
-        var templates = TemplateSyntax.Variables.Concat(TemplateSyntax.Converters)
+        var templates = TemplateSyntax.Converters.Concat(RequestValues.All)
             .ToLookup(entry => entry.Name is "be_name" or "srv_name", entry => $"set-header X-A {entry.Example}");
 
         TestConfig.ReadValid(Site + $$"""

@@ -8,6 +8,7 @@ using HaActors.Host.Cli.Syntax;
 using HaActors.Net.Syntax;
 using HaActors.Proxy.Actions;
 using HaActors.Proxy.Log;
+using HaActors.Proxy.Rules;
 using static HaActors.Host.Tests.Manual.GeneratedFile;
 
 namespace HaActors.Host.Tests.Manual;
@@ -73,7 +74,7 @@ public sealed class ReferencePageTests
         var pages = (File.ReadAllText(PathOf("rules.md")) + File.ReadAllText(PathOf("log-format.md"))).Replace(@"\|", "|");
         SyntaxEntry[] entries =
         [
-            .. ConditionTable.Entries, .. RuleAction.Keywords, .. TemplateSyntax.Variables, .. TemplateSyntax.Converters,
+            .. ConditionTable.Entries, .. RuleAction.Keywords, .. RequestValues.All, .. TemplateSyntax.Converters,
             .. LogFormat.Variables, .. LogFormat.JsonFields,
         ];
 
