@@ -17,6 +17,9 @@ internal sealed record ConfigDocument(ConfigObject Root, string Folder)
     /// <summary>The full paths of the file and its includes.</summary>
     public IReadOnlyList<string> Files { get; init; } = [];
 
+    /// <summary>The rules that an empty variable has opened. Only the text shows them.</summary>
+    public IReadOnlyList<ConfigError> LostGuards { get; init; } = [];
+
     /// <inheritdoc cref="ConfigText.Undecided"/>
     public IReadOnlyList<ConfigError> Undecided { get; init; } = [];
 
@@ -48,6 +51,9 @@ internal delegate ConfigOverlay? FindOverlay(string cluster, out string? error);
 internal sealed record ConfigOverlay(string Id, ConfigObject Written, ConfigObject Effective)
 {
     public IReadOnlyList<CopiedFile> Files { get; init; } = [];
+
+    /// <summary>The rules and access keys that an empty variable has opened. Only the text shows them.</summary>
+    public IReadOnlyList<ConfigError> LostGuards { get; init; } = [];
 
     public RootCopy? InternalRoot { get; init; }
 

@@ -206,6 +206,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             Files = [.. text.Paths.Where(path => path.Length > 0)],
             StoredName = StoredName,
             Undecided = text.Undecided,
+            LostGuards = EmptyRules.Find(text),
             IsFromJoin = text.Files.Any(each => each.Text.Contains(ConfigDocument.JoinMark, StringComparison.Ordinal)),
         };
         if (file.Length > 0 && FindEnrollment?.Invoke(own) is { } enrollment)
@@ -265,6 +266,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         foreach (var error in repeated)
             reading.Fail(error.Path, error.Value, error.Rule, error.Source);
         new EmptyGuards(reading).Validate(asWritten);
+        var lostGuards = overlay?.LostGuards ?? own.LostGuards;
         root = DefaultInterface.Add(root, interfaces, RunningNode, IsOffline, own);
         var withSites = root;
         root = SiteEntries.Add(root, reading, out var sites);
@@ -377,7 +379,11 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             SkippedFiles = [.. reading.SkippedFiles],
             Warnings = [.. reading.Warnings],
             VariableWarnings = variableWarnings,
-            Undecided = [.. own.Undecided, .. reading.Undecided],
+            Undecided =
+            [
+                .. own.Undecided, .. reading.Undecided,
+                .. lostGuards.ExceptBy(reading.Undecided.Select(each => each.Path), each => each.Path),
+            ],
         };
         return KeepsUndecided ? result : result.RefuseUndecided();
     }

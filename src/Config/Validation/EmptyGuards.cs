@@ -13,12 +13,12 @@ internal sealed class EmptyGuards(ConfigReadContext reading)
     private static readonly string[] SiteGuards = [Allow, "password-file", "forward-auth"];
 
     /// <summary>Checks a revision's text. Its stored values lack the keys whose optional variable was unset.</summary>
-    public static IEnumerable<string> FindWarnings(ConfigText text)
+    public static IEnumerable<ConfigError> Find(ConfigText text)
     {
         var context = new ConfigReadContext();
         if (ConfigTree.Parse(text, []) is { } root)
             new EmptyGuards(context).Validate(root);
-        return context.Undecided.Select(guard => $"{guard}");
+        return context.Undecided;
     }
 
     /// <param name="root">The configuration as written.</param>

@@ -146,8 +146,7 @@ internal static class CheckCommand
         if (store.ReadBundle(store.History.Head.Bundle) is not { Text: not null } bundle)
             return [];
         var text = ConfigLoader.FromText($"revision {store.History.Head.Number}", bundle.Text);
-        var warnings = DroppedDefaults.FindWarnings(text, overlay.Written);
-        return bundle.Variables is null ? warnings : warnings.Concat(EmptyGuards.FindWarnings(text.WithVariables(bundle.Variables)));
+        return DroppedDefaults.FindWarnings(text, overlay.Written);
     }
 
     private static void ReportChanges(ConfigResult result, string? since, TextWriter errors)

@@ -24,7 +24,11 @@ internal static class BundleBuilder
         var root = errors.Count == 0 ? ConfigTree.Parse(text, errors) : null;
         RevisionException.ThrowIfAny(errors);
 
-        var overlay = new ConfigOverlay("", root!, (ConfigObject)kept.Relocate(root!)) { InternalRoot = running.InternalCa?.Copy };
+        var overlay = new ConfigOverlay("", root!, (ConfigObject)kept.Relocate(root!))
+        {
+            InternalRoot = running.InternalCa?.Copy,
+            LostGuards = EmptyRules.Find(text),
+        };
         var read = reader.ReadDocument(own, overlay, revision: 1).RefuseUndecided(running.HasUndecided);
         var written = WrittenValue.FromTree(root!);
         var isLocal = LocalKeys.Of(own.Root).ForPathsIn(root!);

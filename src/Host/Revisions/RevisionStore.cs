@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using HaActors.Config;
+using HaActors.Config.Routing;
+using HaActors.Config.Validation;
 using HaActors.Host.State;
 using HaActors.Net.Native;
 
@@ -134,7 +136,11 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
     public ConfigOverlay Unpack(string id, ConfigBundle bundle)
     {
         var folders = UnpackFiles(bundle);
-        return bundle.ToOverlay(id, set => folders[set]);
+        var overlay = bundle.ToOverlay(id, set => folders[set]);
+        if (bundle is not { Text: not null, Variables: { } variables } || !variables.Values.Any(string.IsNullOrWhiteSpace))
+            return overlay;
+        var text = ConfigLoader.FromText("the stored revision", bundle.Text).WithVariables(variables);
+        return overlay with { LostGuards = [.. EmptyGuards.Find(text), .. EmptyRules.Find(text)] };
     }
 
     /// <summary>Returns the folder of each file set.</summary>
