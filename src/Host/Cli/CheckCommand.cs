@@ -1,7 +1,6 @@
 using HaActors.Config;
 using HaActors.Config.Nodes;
 using HaActors.Config.Syntax;
-using HaActors.Config.Validation;
 using HaActors.Config.Values;
 using HaActors.Host.Common;
 using HaActors.Host.Preflight;

@@ -306,6 +306,7 @@ internal sealed partial class LmtpSession : Session, IExchangeOwner
 
     private void End(SessionOutcome outcome, bool abort)
     {
+        Frontend.LogValues.ReadConnection(this);
         Client.Close(abort);
         Loop.Wheel.Cancel(this);
         // A client that leaves after a temporary reply counts as failed for that reason.

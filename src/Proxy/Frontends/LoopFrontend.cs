@@ -180,7 +180,7 @@ internal sealed class LoopFrontend
             {
                 for (var i = 1; i < details.Headers.Length; i++)
                     text.Add(RequestLogText.Separator);
-                LogValues.Write(ref text, new MessageView(default, null!, null, 0, session, null));
+                text.Add(LogValues.ReadConnection(session));
                 text.Add(RequestLogText.Separator);
                 text.Add(session.AcceptedName);
             }

@@ -403,6 +403,7 @@ internal partial class HttpSession : Session, IPipelineClient
     private void End(SessionOutcome outcome, bool abort)
     {
         _streams?.End();
+        _transaction.Accounting.CaptureValues(_transaction.Request.Context);
         Client.Close(abort);
         try
         {

@@ -10,7 +10,6 @@ using HaActors.Proxy.Http2;
 using HaActors.Proxy.Log;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Relay;
-using HaActors.Proxy.Rules;
 using HaActors.Proxy.Top;
 
 namespace HaActors.Proxy.Http;
@@ -130,14 +129,11 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
             _logText.AddResponse(Http.ResponseCaptures, head, bytes);
     }
 
-    /// <summary>Records the request values that the log format has, before the request is released.</summary>
-    public void CaptureValues(RequestContext request)
+    /// <summary>Records the request values that the log format has, before the request is released or its socket is closed.</summary>
+    public void CaptureValues(RequestContext? request)
     {
-        if (_logText is null || session.Frontend.LogValues.IsEmpty || !request.HasBegun)
-            return;
-        var values = new HeadWriter(Loop.Rules.ConditionBuffer);
-        session.Frontend.LogValues.Write(ref values, request.ViewForLog());
-        _logText.AddValues(values.Written);
+        if (_logText is { HasValues: false } && request is { HasBegun: true } && !session.Frontend.LogValues.IsEmpty)
+            _logText.AddValues(session.Frontend.LogValues.Read(request.ViewForLog()));
     }
 
     /// <summary>Records that a complete or partial request failed with an error status.</summary>

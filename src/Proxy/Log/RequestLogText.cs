@@ -25,12 +25,15 @@ internal sealed class RequestLogText
 
     public int DetailsLength { get; private set; }
 
+    public bool HasValues { get; private set; }
+
     /// <param name="line">The request line without CRLF. It is truncated if too long.</param>
     /// <param name="keepsVersion">True to truncate the target instead of the end of the line.</param>
     public void Begin(ReadOnlySpan<byte> line, bool keepsVersion)
     {
         LineLength = Math.Min(line.Length, MaxLineLength);
         RequestHeadersLength = ResponseHeadersLength = DetailsLength = 0;
+        HasValues = false;
         line[..LineLength].CopyTo(_bytes);
         if (keepsVersion && line.Length > LineLength)
             line[^VersionLength..].CopyTo(_bytes.AsSpan(LineLength - VersionLength));
@@ -43,6 +46,7 @@ internal sealed class RequestLogText
     /// <summary>Appends the values of the format, each after a separator, to the headers of <see cref="AddDetails"/>.</summary>
     public void AddValues(ReadOnlySpan<byte> values)
     {
+        HasValues = true;
         if (DetailsLength > 0 && values.TryCopyTo(_bytes.AsSpan(^MaxDetailsLength)[DetailsLength..]))
             DetailsLength += values.Length;
     }

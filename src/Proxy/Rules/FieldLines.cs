@@ -20,6 +20,9 @@ internal sealed class FieldLines(RuleEnvironment environment)
         _bytes.Return();
     }
 
+    /// <summary>Removes everything after an offset.</summary>
+    public void Truncate(int before) => Length = before;
+
     /// <summary>Appends complete lines. Returns false if they do not fit.</summary>
     public bool TryAppend(scoped ReadOnlySpan<byte> lines)
     {

@@ -458,6 +458,7 @@ internal sealed partial class TcpSession : Session, IExchangeOwner
     {
         var phase = CurrentPhase ?? SessionPhase.Data;
         var abort = outcome is not (SessionOutcome.ClientClosed or SessionOutcome.ServerClosed);
+        Frontend.LogValues.ReadConnection(this);
         Client.Close(abort && !hasReplied);
         _exchange.Disconnect(abort && !TryPrepareServerClose(outcome));
         _tunnel.Release();

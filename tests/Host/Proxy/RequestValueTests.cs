@@ -1,4 +1,5 @@
 using HaActors.Proxy.Rules;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Proxy;
 
@@ -80,6 +81,23 @@ public sealed class RequestValueTests : ConfiguredProxyTest
         await GetAsync("/p", "X-A: x y");
 
         Assert.Equal("x#20y kestrel - x#20y X#20Y /vx/p -", await NextLogLineAsync());
+    }
+
+    [Theory]
+    [InlineData("tcp", "- -")]
+    [InlineData("http", "/a app")]
+    public async Task Log_has_the_values_of_a_connection_that_has_ended(string mode, string ofRequest)
+    {
+        var endpoint = TestPorts.NextEndpoint();
+        Configure("", $$"""
+            ha.frontends.other { bind = "{{endpoint}}", mode = {{mode}}, backend = app }
+            ha.frontends.other.log-format = "%[dst]:%[dst_port] %[path] %[be_name]"
+            """);
+
+        using (var client = new HttpClient())
+            await client.GetStringAsync(new Uri($"http://{endpoint}/a"), TestContext.Current.CancellationToken);
+
+        Assert.Equal($"{endpoint} {ofRequest}", await NextLogLineAsync());
     }
 
     [Fact]

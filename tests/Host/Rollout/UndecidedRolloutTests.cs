@@ -73,7 +73,7 @@ public sealed class UndecidedRolloutTests : IAsyncLifetime
     [Theory]
     [InlineData("", true)]
     [InlineData("ha.service-defaults.allow = [127.0.0.1]", false)]
-    public async Task Check_names_a_guard_that_an_unset_variable_has_removed_from_the_revision(string defaults, bool isNamed)
+    public async Task Guard_that_an_unset_variable_has_removed_from_the_revision_stays_undecided(string defaults, bool isNamed)
     {
         var text = Service + "ha.services.db.allow = ${?HA_UNSET}\n" + defaults;
         Assert.True((await EditAsync(2, text)).Ok);
@@ -81,9 +81,20 @@ public sealed class UndecidedRolloutTests : IAsyncLifetime
 
         var status = CheckCommand.Run(H1.OwnFile, TestConfig.Machine, TextWriter.Null, errors, H1.StateFolder);
 
-        Assert.Equal(0, status);
+        Assert.Equal(isNamed ? 1 : 0, status);
         Assert.Equal(isNamed, $"{errors}".Contains("ha.services.db.allow: is empty because its variable is not set"));
-        Assert.Equal(isNamed, await Record.ExceptionAsync(() => EditAsync(3, text)) is RevisionException);
+        Assert.Equal([status, status], Counts);
+        Assert.True((await EditAsync(3, text)).Ok);
+    }
+
+    [Fact]
+    public async Task Rule_that_an_unset_variable_opens_cannot_be_applied()
+    {
+        var text = Service + """ha.sites.":80" { respond = 200, rules = ["deny unless { hdr(x-key) "${?HA_UNSET}" }"] }""";
+
+        var error = await Assert.ThrowsAsync<RevisionException>(() => _cluster.ApplyAsync(2, text));
+
+        Assert.Contains("HA_UNSET is empty or not set", error.Message);
     }
 
     private Task<CommandResult> EditAsync(int weight, string more)
