@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace HaActors.Net.Model;
 
 /// <summary>What an action does. Guards, revocations, traces and warnings use these traits, never the action's type.</summary>
@@ -52,6 +54,9 @@ public abstract record HttpAction
 
     /// <summary>See <see cref="HttpRule.IdentityHeaders"/>.</summary>
     public virtual IEnumerable<string> ListIdentityHeaders() => [];
+
+    /// <summary>Leaves out the properties above, which follow from the settings.</summary>
+    protected virtual bool PrintMembers(StringBuilder builder) => false;
 }
 
 /// <summary>

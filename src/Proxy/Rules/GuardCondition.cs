@@ -98,7 +98,7 @@ internal sealed class GuardCondition(HttpCondition condition, CompiledCondition 
         var guard = new PageGuard(test, view, isException, _mayNameFiles);
         var state = message.State!;
         var except = state.IsForServers ? StemKinds.None : StemKinds.Script;
-        if (IsLimit && message.Request.Method is RequestMethod.Get or RequestMethod.Head)
+        if (IsLimit && state.Head.Method is RequestMethod.Get or RequestMethod.Head)
             except |= StemKinds.Asset;
         var guardsOtherName = (state.IsForServers && readings.HasPageOf(guard)) || (state.IsRoute && readings.HasStemOf(guard, except));
         return guardsOtherName != isException;

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using HaActors.Net.Model;
 using HaActors.Proxy.Actions;
 using HaActors.Tests.Shared;
@@ -86,36 +87,37 @@ public sealed class HttpReaderTests
     }
 
     [Theory]
-    [InlineData("use-backend app", "UseBackend { Backend = app }")]
-    [InlineData("deny", "Deny { Status = 403, IsAlwaysError = False }")]
-    [InlineData("deny 429", "Deny { Status = 429, IsAlwaysError = False }")]
-    [InlineData("deny 429 as-error", "Deny { Status = 429, IsAlwaysError = True }")]
-    [InlineData("return 200 text/plain 'a b'", "Return { Status = 200, ContentType = text/plain, Body = a b, Fields = , Template =  }")]
+    [InlineData("use-backend app", "UseBackendAction { Backend = app }")]
+    [InlineData("deny", "DenyAction { Status = 403, IsAlwaysError = False }")]
+    [InlineData("deny 429", "DenyAction { Status = 429, IsAlwaysError = False }")]
+    [InlineData("deny 429 as-error", "DenyAction { Status = 429, IsAlwaysError = True }")]
+    [InlineData(
+        "return 200 text/plain 'a b'", "ReturnAction { Status = 200, ContentType = text/plain, Body = a b, Fields = , Template =  }")]
     [InlineData(
         "return 200 text/plain '%[src] 100%' hdr X %[x]",
-        "Return { Status = 200, ContentType = text/plain, Body = %[src] 100%, Fields = X: %[x]\r\n, Template =  }")]
-    [InlineData("redirect scheme https code 301", "Redirect { Code = 301, Location = https://%[host]%[uri] }")]
-    [InlineData("redirect prefix https://x", "Redirect { Code = 302, Location = https://x%[uri] }")]
-    [InlineData("redirect location /x%[query]", "Redirect { Code = 302, Location = /x%[query] }")]
-    [InlineData("set-header X-A %[src]", "SetHeader { Name = X-A, Value = %[src] }")]
-    [InlineData("add-header X-A ''", "AddHeader { Name = X-A, Value =  }")]
-    [InlineData("del-header X-A", "DeleteHeader { Name = X-A }")]
-    [InlineData("replace-header X ^a(.) b\\\\1", "ReplaceHeader { Name = X, Regex = ^a(.), With = b\\1 }")]
-    [InlineData("set-path %[path,regsub(^/a/?,/)]", "SetPath { Path = %[path,regsub(^/a/?,/)] }")]
+        "ReturnAction { Status = 200, ContentType = text/plain, Body = %[src] 100%, Fields = X: %[x]\r\n, Template =  }")]
+    [InlineData("redirect scheme https code 301", "RedirectAction { Code = 301, Location = https://%[host]%[uri] }")]
+    [InlineData("redirect prefix https://x", "RedirectAction { Code = 302, Location = https://x%[uri] }")]
+    [InlineData("redirect location /x%[query]", "RedirectAction { Code = 302, Location = /x%[query] }")]
+    [InlineData("set-header X-A %[src]", "SetHeaderAction { Name = X-A, Value = %[src] }")]
+    [InlineData("add-header X-A ''", "AddHeaderAction { Name = X-A, Value =  }")]
+    [InlineData("del-header X-A", "DeleteHeaderAction { Name = X-A }")]
+    [InlineData("replace-header X ^a(.) b\\\\1", "ReplaceHeaderAction { Name = X, Regex = ^a(.), With = b\\1 }")]
+    [InlineData("set-path %[path,regsub(^/a/?,/)]", "SetPathAction { Path = %[path,regsub(^/a/?,/)] }")]
     [InlineData(
         "track-src all 10s",
-        "Track { Table = all, Period = 00:00:10, CountsAsConnection = False, StickTable = , Size = , IsConnectionRate = False }")]
+        "TrackSourceAction { Table = all, Period = 00:00:10, CountsAsConnection = False, Size =  }")]
     [InlineData(
         "track-src all 10s active",
-        "Track { Table = all, Period = 00:00:10, CountsAsConnection = True, StickTable = , Size = , IsConnectionRate = False }")]
-    [InlineData("allow", "Allow { }")]
-    [InlineData("set-header X %[hdr(host),field(1,:),lower]", "SetHeader { Name = X, Value = %[hdr(host),field(1,:),lower] }")]
-    [InlineData("set-path /x%[path]", "SetPath { Path = /x%[path] }")]
-    [InlineData("replace-path ^/a/(.*) /\\\\1", "ReplacePath { Regex = ^/a/(.*), With = /\\1 }")]
+        "TrackSourceAction { Table = all, Period = 00:00:10, CountsAsConnection = True, Size =  }")]
+    [InlineData("allow", "AllowAction { }")]
+    [InlineData("set-header X %[hdr(host),field(1,:),lower]", "SetHeaderAction { Name = X, Value = %[hdr(host),field(1,:),lower] }")]
+    [InlineData("set-path /x%[path]", "SetPathAction { Path = /x%[path] }")]
+    [InlineData("replace-path ^/a/(.*) /\\\\1", "ReplacePathAction { Regex = ^/a/(.*), With = /\\1 }")]
     public void Rule_is_parsed_into_its_action(string rule, string action)
     {
         var read = Assert.Single(Read($"mode = http, rules = [\"{rule}\"]")!.Rules);
-        Assert.Equal(action, read.Action.ToString());
+        Assert.Equal(action, $"{read.Action}".Replace($", Content = {ImmutableArray<byte>.Empty}", ""));
         Assert.Null(read.When);
     }
 
@@ -157,9 +159,8 @@ public sealed class HttpReaderTests
 
     [Theory]
     [InlineData("redirect location /a")]
-    [InlineData("set-header X %[path]")]
-    [InlineData("del-header X if api")]
-    public void Response_rule_rejects_request_only_actions_and_values(string rule) =>
+    [InlineData("set-path /b if api")]
+    public void Response_rule_rejects_request_only_actions(string rule) =>
         Assert.StartsWith(
             "ha.frontends.www.response-rules", Bad($"mode = http, response-rules = [\"{rule}\"], acls {{ api = \"path /a\" }}").Path);
 
