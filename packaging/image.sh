@@ -8,7 +8,7 @@ mkdir -p "$layout/blobs/sha256"
 mirror=${HA_DEBIAN_ARCHIVE:-'\1'} options='check-valid-until=no signed-by=/usr/share/keyrings/debian-archive-keyring.gpg'
 backports="1s#.* \([^ ]*\) bookworm .*#deb [$options] $mirror bookworm-backports main#p"
 patiently "installing Debian" "$log" mmdebstrap --variant=essential --architectures="$architecture" \
-    --include=libstdc++6,zlib1g,libssl3,libpcap0.8,iproute2,nftables,ca-certificates,passwd,curl,jq,bind9-dnsutils \
+    --include=libstdc++6,libssl3,libpcap0.8,iproute2,nftables,ca-certificates,passwd,curl,jq,bind9-dnsutils \
     --include=libngtcp2-16,libnghttp3-9 \
     --setup-hook="sed -n '$backports' \"\$1/etc/apt/sources.list\" >\"\$1/etc/apt/sources.list.d/backports.list\"" \
     --dpkgopt='path-exclude=/usr/share/man/*' --dpkgopt='path-exclude=/usr/share/locale/*' \

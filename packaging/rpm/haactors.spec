@@ -11,7 +11,7 @@ Summary: High-availability load balancer with virtual addresses and health check
 License: Apache-2.0 AND MIT AND MPL-2.0 AND BSD-3-Clause
 # The bundled .NET runtime is private, and most libraries are loaded at run time, where rpmbuild cannot see them.
 AutoReqProv: no
-Requires: glibc >= 2.34, libgcc, libstdc++, libxcrypt, libpcap, iproute, libssl.so.3()(64bit), libz.so.1()(64bit)
+Requires: glibc >= 2.34, libgcc, libstdc++, libxcrypt, libpcap, iproute, libssl.so.3()(64bit)
 Requires(pre): grep
 Requires(posttrans): coreutils, sed, shadow-utils
 Recommends: nftables, ca-certificates

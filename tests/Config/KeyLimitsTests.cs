@@ -127,7 +127,7 @@ public sealed class KeyLimitsTests
         { "ha.frontend-defaults.log-format", "\"\"|\"%ci %{+Q}r 100%%\"|\"%{+Q}o %HM\"", "\"%xy\"|\"%ci%\"|\"%[dts]\"" },
         {
             "ha.frontend-defaults.compression",
-            "{ algo = [br, gzip], type = [\"text/\"] }|{ algo = gzip }",
+            "{ algo = [zstd, br, gzip], type = [\"text/\"] }|{ algo = gzip }",
             "{ algo = deflate }|{ type = \"a b\" }|{ level = 1 }"
         },
         { "ha.backend-defaults.abortonclose", "true|no", "maybe" },

@@ -54,7 +54,7 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
             named = InternalPaths.Exclude(named, internalRoots);
             named = ApplicationFolders.Bind(named, folders);
             if (route.HasDefaultCodings && !IsWritten(route, "compression", "algo"))
-                named = WebDefaults.PreferBrotliCopies(named);
+                named = WebDefaults.ChooseCodings(named);
             _backends[route.Path.Backend] = WebDefaults.Apply(named, frontend, hasServerTimeout, HasBalance(route));
             var login = route.Settings.Login?.ListBackends().FirstOrDefault();
             if (_backends.GetValueOrDefault(login ?? "") is { Servers: [var server, ..] } service)

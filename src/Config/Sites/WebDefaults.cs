@@ -44,9 +44,14 @@ internal static class WebDefaults
         return TryAllAddresses(backend);
     }
 
-    public static BackendSettings PreferBrotliCopies(BackendSettings backend)
+    /// <summary>Prefers the cheapest coding for a response that passes, and the smallest for a stored copy.</summary>
+    public static BackendSettings ChooseCodings(BackendSettings backend)
     {
-        var compression = backend.Http.Compression with { PreferredForCopies = ContentCoding.Brotli };
+        var compression = backend.Http.Compression with
+        {
+            Codings = [ContentCoding.Zstandard, .. backend.Http.Compression.Codings],
+            PreferredForCopies = ContentCoding.Brotli,
+        };
         return backend with { Http = backend.Http with { Compression = compression } };
     }
 

@@ -32,7 +32,7 @@ internal static class HttpReader
         new() { ["half-close"] = AbandonAction.HalfClose, ["close"] = AbandonAction.Close, ["keep-open"] = AbandonAction.KeepOpen };
 
     private static readonly Dictionary<string, ContentCoding> Codings =
-        new() { ["gzip"] = ContentCoding.Gzip, ["br"] = ContentCoding.Brotli };
+        new() { ["gzip"] = ContentCoding.Gzip, ["br"] = ContentCoding.Brotli, ["zstd"] = ContentCoding.Zstandard };
 
     private static readonly Dictionary<string, CookieSameSite> SameSites = new()
     {
@@ -152,7 +152,7 @@ internal static class HttpReader
     private static CompressionSettings ReadCompression(Section section)
     {
         foreach (var unknown in section.GetList("algo").Where(name => !Codings.ContainsKey(name.Text)))
-            section.Reading.Fail(unknown, "must be gzip or br");
+            section.Reading.Fail(unknown, "must be zstd, gzip or br");
         foreach (var invalid in section.GetList("type").Where(type => type.Text.Length == 0 || type.Text.Any(c => c is <= ' ' or > '~')))
             section.Reading.Fail(invalid, "must be a Content-Type prefix, such as text/ or application/json");
         var settings = new CompressionSettings(

@@ -19,4 +19,5 @@ public enum ContentCoding
     None,
     Gzip,
     Brotli,
+    Zstandard,
 }

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
 using HaActors.Net.Model;
-using HaActors.Net.Native;
 using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Proxy.Compressors;
@@ -17,44 +16,48 @@ internal sealed class Compression
     private readonly byte[][] _types;
     private readonly ContentCoding? _preferredForCopies;
 
-    private Compression(ImmutableArray<ContentCoding> codings, CompressionSettings settings)
+    private Compression(CompressionSettings settings)
     {
-        _codings = codings;
+        _codings = settings.Codings;
         _types = [.. settings.Types.Select(Encoding.ASCII.GetBytes)];
         _preferredForCopies = settings.PreferredForCopies;
     }
 
     /// <summary>Returns null if compression is off, so that responses can skip all compression checks.</summary>
-    public static Compression? Create(CompressionSettings settings)
-    {
-        var codings = settings.Codings.RemoveAll(coding => coding == ContentCoding.Gzip && !Zlib.IsInstalled);
-        return codings.IsEmpty ? null : new Compression(codings, settings);
-    }
+    public static Compression? Create(CompressionSettings settings) => settings.Codings.IsEmpty ? null : new Compression(settings);
 
-    public static ReadOnlySpan<byte> NameOf(ContentCoding coding) => coding == ContentCoding.Brotli ? "br"u8 : "gzip"u8;
-
-    /// <summary>Selects the client's preferred coding. Configuration order breaks ties (RFC 9110 section 12.5.3).</summary>
-    /// <param name="ofCopy">The coding for a stored copy.</param>
-    public ContentCoding Negotiate(RequestHead head, ReadOnlySpan<byte> bytes, out ContentCoding ofCopy)
+    public static ReadOnlySpan<byte> NameOf(ContentCoding coding) => coding switch
     {
-        ofCopy = ContentCoding.None;
-        var (best, wanted) = (0, ContentCoding.None);
+        ContentCoding.Brotli => "br"u8,
+        ContentCoding.Zstandard => "zstd"u8,
+        _ => "gzip"u8,
+    };
+
+    /// <summary>Selects the client's preferred codings. Configuration order breaks ties (RFC 9110 section 12.5.3).</summary>
+    public AcceptedCodings Negotiate(RequestHead head, ReadOnlySpan<byte> bytes)
+    {
+        AcceptedCodings accepted = default;
+        var (best, bestShared) = (0, 0);
         foreach (var coding in _codings)
         {
-            var quality = -1;
+            var quality = 0;
             foreach (ref readonly var field in head.Fields)
             {
                 if (MessageHead.IsNamed(bytes, field, "accept-encoding"u8))
                     quality = Math.Max(quality, QualityOf(NameOf(coding), head.GetValue(bytes, field)));
             }
 
-            if (quality > best || (quality == best && coding == _preferredForCopies))
-                ofCopy = coding;
             if (quality > best)
-                (best, wanted) = (quality, coding);
+                (best, accepted.Preferred) = (quality, coding);
+            if (quality == 0 || coding == ContentCoding.Zstandard)
+                continue;
+            if (quality > bestShared || (quality == bestShared && coding == _preferredForCopies))
+                accepted.OfCopy = coding;
+            if (quality > bestShared)
+                (bestShared, accepted.Shared) = (quality, coding);
         }
 
-        return wanted;
+        return accepted;
     }
 
     /// <summary>True if a response may be compressed, based on its head after the response rules have been applied.</summary>
@@ -162,7 +165,8 @@ internal sealed class Compression
             var semicolon = element.IndexOf((byte)';');
             var name = HeadSyntax.Trim(semicolon < 0 ? element : element[..semicolon]);
             var isNamed = Ascii.EqualsIgnoreCase(name, coding);
-            if (!isNamed && !name.SequenceEqual("*"u8))
+            // Many clients that send * cannot decode Zstandard.
+            if (!isNamed && (!name.SequenceEqual("*"u8) || coding.SequenceEqual("zstd"u8)))
                 continue;
             var weight = semicolon < 0 ? default : HeadSyntax.Trim(element[(semicolon + 1)..]);
             var quality = !StartsWithIgnoreCase(weight, "q="u8) ? 1000
@@ -191,3 +195,8 @@ internal sealed class Compression
         return false;
     }
 }
+
+/// <summary>The codings that a client gets. Each is <see cref="ContentCoding.None"/> if it accepts no such coding.</summary>
+/// <param name="Shared">The preferred one of the <see cref="SharedCompressors"/>, which are always available.</param>
+/// <param name="OfCopy">That of a stored copy.</param>
+internal record struct AcceptedCodings(ContentCoding Preferred, ContentCoding Shared, ContentCoding OfCopy);

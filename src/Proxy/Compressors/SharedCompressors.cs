@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using HaActors.Net.Native;
 using HaActors.Proxy.Messages;
 
 namespace HaActors.Proxy.Compressors;
@@ -10,8 +9,8 @@ namespace HaActors.Proxy.Compressors;
 /// </summary>
 internal sealed class SharedCompressors : IDisposable
 {
-    // The same as HAProxy's tune.comp.maxlevel. Higher levels cost CPU time and gain little.
-    private const int DeflateLevel = 1;
+    // The runtime's zlib-ng matches zlib's level 1, HAProxy's default, at level 2. Its own level 1 is a fifth larger.
+    private const int DeflateLevel = 2;
 
     // Must stay below 2. At qualities 0 and 1, brotli compresses each input on its own, without history, dictionary or context.
     private const int BrotliQuality = 1;
@@ -24,7 +23,7 @@ internal sealed class SharedCompressors : IDisposable
     private const int MaxOverhead = 1024;
 
     private readonly EncodingBuffer _output = new(0);
-    private Zlib? _deflate;
+    private DeflateEncoder? _deflate;
     private BrotliEncoder _brotli;
     private byte[]? _brotliHeader;
 
@@ -40,11 +39,13 @@ internal sealed class SharedCompressors : IDisposable
     /// </param>
     public int Deflate(object owner, ReadOnlySpan<byte> bytes, Span<byte> into, bool isFirst, bool isLast)
     {
-        _deflate ??= new Zlib(DeflateLevel);
+        _deflate ??= new DeflateEncoder(DeflateLevel);
         if (isFirst || _windowOwner != owner)
             _deflate.Reset();
         _windowOwner = owner;
-        return _deflate.Compress(bytes, into, isLast);
+        _deflate.Compress(bytes, into, out _, out var compressed, isLast);
+        _deflate.Flush(into[compressed..], out var flushed);
+        return compressed + flushed;
     }
 
     /// <summary>Writes brotli meta-blocks, with the stream header before the first part and the end marker after the last.</summary>

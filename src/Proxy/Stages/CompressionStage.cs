@@ -1,4 +1,5 @@
 using HaActors.Net.Model;
+using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Compressors;
 using HaActors.Proxy.Content;
 using HaActors.Proxy.Copies;
@@ -13,6 +14,7 @@ internal sealed class CompressionStage : RequestStage
     private const int EncoderSize = 128;
 
     private readonly LoopPool<BodyEncoder> _encoders;
+    private readonly ZstandardPool _zstandard;
     private readonly EventLoop _loop;
     private readonly CopyStore _copies;
     private readonly ContentResponder _content;
@@ -20,7 +22,8 @@ internal sealed class CompressionStage : RequestStage
     public CompressionStage(EventLoop loop, SharedCompressors compressors, CopyStore copies)
         : base("compression")
     {
-        _encoders = new(loop, EncoderSize, () => new BodyEncoder(compressors, _encoders!.Return));
+        _zstandard = loop.Layers.Get<ZstandardPool>();
+        _encoders = new(loop, EncoderSize, () => new BodyEncoder(compressors, _zstandard, _encoders!.Return));
         _loop = loop;
         _copies = copies;
         _content = new ContentResponder(loop);
@@ -31,9 +34,9 @@ internal sealed class CompressionStage : RequestStage
         var rules = request.FindRules(keys => keys.SetsCompression);
         if ((rules?.Compression ?? request.Http.Compression) is not { } compression || request.Head.IsHttp10)
             return;
-        var coding = compression.Negotiate(request.Head, request.Bytes, out var codingOfCopy);
+        var accepted = compression.Negotiate(request.Head, request.Bytes);
         var added = response.Changes is { } changes ? changes.Headers.All : default;
-        if (coding == ContentCoding.None)
+        if (accepted.Preferred == ContentCoding.None)
             return;
         if (response.Head.Status == 304 && request.Response.UnmodifiedHead is { } stored)
         {
@@ -43,18 +46,30 @@ internal sealed class CompressionStage : RequestStage
 
         if (!compression.CanCompress(response.Head, response.Bytes, added))
             return;
-        if (request is { Response.Source: { } source, ResponseFilters.IsEmpty: true }
-            && _copies.Find(source, codingOfCopy, _loop.Now) is { } copy)
+        if (request is { Response.Source: { } source, ResponseFilters.IsEmpty: true } && accepted.OfCopy != ContentCoding.None
+            && _copies.Find(source, accepted.OfCopy, _loop.Now) is { } copy)
         {
-            Compression.WriteHeaders(ref response.Writer, codingOfCopy, response.Head, response.Bytes);
+            Compression.WriteHeaders(ref response.Writer, accepted.OfCopy, response.Head, response.Bytes);
             _content.ReplaceBody(request, ref response, copy);
             return;
         }
 
+        var zstandard = UsesZstandard(accepted, response.Head, response.Bytes) ? _zstandard.TryRent() : null;
+        var coding = zstandard is null ? accepted.Shared : ContentCoding.Zstandard;
+        if (coding == ContentCoding.None)
+            return;
         Compression.WriteHeaders(ref response.Writer, coding, response.Head, response.Bytes);
         var encoder = _encoders.Rent();
-        encoder.Begin(coding);
+        encoder.Begin(coding, zstandard);
         request.ResponseFilters.Add(encoder);
+    }
+
+    private static bool UsesZstandard(AcceptedCodings accepted, ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        // An event stream would hold its encoder for hours.
+        if (accepted.Preferred != ContentCoding.Zstandard || StreamingContent.IsStreamingResponse(head, bytes))
+            return false;
+        return accepted.Shared == ContentCoding.None || head is not { Body: BodyKind.Length, ContentLength: < ZstandardPool.MinLength };
     }
 
     private static void DescribeUnmodified(

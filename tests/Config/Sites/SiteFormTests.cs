@@ -59,9 +59,11 @@ public sealed class SiteFormTests
     [InlineData("compress = on, backend.compression.type = [text/]", true)]
     [InlineData("compress = on, backend.compression.algo = [gzip, br]", false)]
     [InlineData("backend.compression.algo = [gzip, br]", false)]
-    public void Stored_copies_prefer_brotli_unless_the_operator_has_chosen(string keys, bool prefersBrotli) => Assert.All(
+    public void Site_prefers_Zstandard_and_copies_in_Brotli_unless_the_operator_has_chosen(string keys, bool isDefault) => Assert.All(
         Read($$"""ha.sites."*" { to = "a:80", {{keys}}, paths."/x".timeout = 5m }""").Backends.Take(2),
-        backend => Assert.Equal(prefersBrotli, backend.Http.Compression.PreferredForCopies == ContentCoding.Brotli));
+        backend => Assert.Equal(
+            isDefault ? (ContentCoding.Zstandard, ContentCoding.Brotli) : (ContentCoding.Gzip, (ContentCoding?)null),
+            (backend.Http.Compression.Codings[0], backend.Http.Compression.PreferredForCopies)));
 
     [Fact]
     public void Only_sites_get_the_defaults_of_web_servers()

@@ -58,7 +58,7 @@ INIT
 # The packages are only unpacked, so no program of the guest runs on the host.
 make_root() {
     local packages=base-files,base-passwd,bash,dash,coreutils,grep,sed,mount,util-linux,kmod,libc-bin,libstdc++6,python3
-    packages+=,iproute2,nftables,ipvsadm,libpcap0.8,libssl3,libcrypt1,zlib1g,openssl
+    packages+=,iproute2,nftables,ipvsadm,libpcap0.8,libssl3,libcrypt1,openssl
     mmdebstrap --quiet --variant=extract --architectures="$architecture" --include="$packages" bookworm "$work/system" "$(source_of bookworm)"
     for file in passwd group; do cp "$work/system/usr/share/base-passwd/$file.master" "$work/system/etc/$file"; done
     # Compiling Python's library under emulation would take longer than the test.

@@ -131,7 +131,7 @@ internal static class SandboxProgram
         const BindingFlags all =
             BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
         var inWorker = new Regex(@"^HaActors\.(Proxy|Net\.(Traffic|Passwords|Certificates|Native\.Tls))\b", RegexOptions.Compiled);
-        Module[] modules = [typeof(WorkerSandbox).Module, typeof(Zlib).Module];
+        Module[] modules = [typeof(WorkerSandbox).Module, typeof(Crypt).Module];
         var methods = modules.SelectMany(module => module.ResolveTypes(inWorker)).SelectMany(type => type.GetMethods(all));
         var compiled = methods.Where(method => !method.ContainsGenericParameters && method.GetMethodBody() is not null).ToList();
         compiled.ForEach(method => RuntimeHelpers.PrepareMethod(method.MethodHandle));
@@ -139,8 +139,9 @@ internal static class SandboxProgram
         using var key = ECDsa.Create();
         var request = new CertificateRequest("CN=example.test", key, HashAlgorithmName.SHA256);
         using var certificate = request.CreateSelfSigned(DateTimeOffset.Now, DateTimeOffset.Now.AddDays(1));
-        using var zlib = new Zlib(level: 1);
         var isWorking = BrotliEncoder.TryCompress(certificate.RawData, new byte[4096], out _)
+            && DeflateEncoder.TryCompress(certificate.RawData, new byte[4096], out _)
+            && ZstandardEncoder.TryCompress(certificate.RawData, new byte[4096], out _)
             && Crypt.Hash("secret"u8, "$6$salt$") is not null
             && OpenSsl.UseSystemCas(OpenSsl.NewContext(server: false)) is null;
         GC.Collect();

@@ -1,7 +1,10 @@
+using System.Buffers;
 using System.IO.Compression;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using System.Text;
 using HaActors.Net.Model;
+using HaActors.Net.Traffic.Stats;
 using HaActors.Proxy.Actions;
 using HaActors.Proxy.Compressors;
 using HaActors.Proxy.Tests.Http;
@@ -9,14 +12,20 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Proxy.Tests.Compressors;
 
-/// <summary>Tests response compression for clients that accept gzip or brotli.</summary>
+/// <summary>Tests response compression for clients that accept gzip, Brotli or Zstandard.</summary>
 public sealed class CompressionTests
 {
     private static readonly HttpSettings Both =
         new() { Compression = new CompressionSettings([ContentCoding.Brotli, ContentCoding.Gzip], ["text/"]) };
 
-    public static TheoryData<string, string> Codings =>
-        new() { { "gzip, deflate", "gzip" }, { "gzip, br", "br" }, { "gzip;q=1, br;q=0.5", "gzip" }, { "*", "br" } };
+    private static readonly HttpSettings All =
+        new() { Compression = Both.Compression with { Codings = [ContentCoding.Zstandard, .. Both.Compression.Codings] } };
+
+    public static TheoryData<string, string> Codings => new()
+    {
+        { "gzip, deflate", "gzip" }, { "gzip, br", "br" }, { "gzip;q=1, br;q=0.5", "gzip" }, { "*", "br" }, { "zstd", "zstd" },
+        { "gzip, zstd;q=0.5", "gzip" },
+    };
 
     [Theory]
     [MemberData(nameof(Codings))]
@@ -29,7 +38,7 @@ public sealed class CompressionTests
             "short", new string('x', 200_000), string.Concat(Enumerable.Range(0, 60_000).Select(_ => (char)random.Next(' ', '~'))),
         })
         {
-            using var plane = new HttpProxyFixture(Both);
+            using var plane = new HttpProxyFixture(All);
             var (client, server) = SendRequest(plane, accepted);
             var sent = DedicatedThread.Run(() =>
                 server.TrySendBulk(
@@ -44,6 +53,86 @@ public sealed class CompressionTests
             Assert.Contains("\r\nVary: Accept-Encoding", head);
             Assert.DoesNotContain("Content-Length", head);
             Assert.Equal(body, Decompress(Dechunk(response[(head.Length + 4)..]), coding));
+        }
+    }
+
+    [Theory]
+    [InlineData("text/html", "Content-Length: 4096", "zstd")]
+    [InlineData("text/html", "Transfer-Encoding: chunked", "zstd")]
+    [InlineData("text/html", "Content-Length: 4095", "gzip")]
+    [InlineData("text/event-stream", "Transfer-Encoding: chunked", "gzip")]
+    public void Browser_gets_Zstandard_unless_the_body_is_short_or_endless(string type, string framing, string coding)
+    {
+        using var plane = new HttpProxyFixture(All);
+        var (client, server) = SendRequest(plane, "gzip, zstd");
+
+        server.SendText($"HTTP/1.1 200 OK\r\nContent-Type: {type}\r\n{framing}\r\n\r\n2\r\nok\r\n");
+
+        Assert.Contains($"Content-Encoding: {coding}\r\n", ReceiveHead(client));
+    }
+
+    [Fact]
+    public void Response_gets_another_coding_until_an_aborted_one_frees_its_Zstandard_encoder()
+    {
+        const string Start = "HTTP/1.1 200 OK\r\nContent-Type: text/html\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n";
+        using var plane = new HttpProxyFixture(All);
+        var open = Enumerable.Range(0, 9).Select(_ => SendRequest(plane, "gzip, zstd")).ToList();
+        var heads = open.ConvertAll(each =>
+        {
+            each.Server.SendText(Start);
+            return ReceiveHead(each.Client);
+        });
+        Assert.Contains("Content-Encoding: zstd", heads[0]);
+        Assert.Contains("Content-Encoding: gzip", heads[^1]);
+
+        open[0].Server.Dispose();
+        Poll.Until(() => plane.Plane.ListSessions(new SessionFilter(), 10).Count() == 8, "the first session has ended");
+        var (client, server) = SendRequest(plane, "gzip, zstd");
+        server.SendText($"{Start}0\r\n\r\n");
+
+        Assert.Equal("ok", Decompress(Dechunk(client.ReceiveToEnd().Split("\r\n\r\n", 2)[1]), "zstd"));
+    }
+
+    [Theory]
+    [InlineData(ContentCoding.Gzip)]
+    [InlineData(ContentCoding.Zstandard)]
+    public void Response_is_one_frame_that_is_readable_after_each_part_and_allocates_nothing(ContentCoding coding)
+    {
+        using var compressors = new SharedCompressors();
+        using var pool = new ZstandardPool(memory: 0);
+        var encoder = new BodyEncoder(compressors, pool, _ => { });
+        var part = RandomNumberGenerator.GetBytes(70_000);
+        var (output, lengths) = (new byte[300_000], new int[3]);
+        Encode();
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        Encode();
+
+        Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
+        using var gzip = new GZipDecoder();
+        using var zstandard = new ZstandardDecoder();
+        var plain = new byte[2 * part.Length];
+        for (var i = 0; i < lengths.Length; i++)
+        {
+            var input = output.AsSpan(i * 100_000, lengths[i]);
+            var status = coding == ContentCoding.Gzip
+                ? gzip.Decompress(input, plain, out _, out var length)
+                : zstandard.Decompress(input, plain, out _, out length);
+            Assert.Equal(i < 2 ? OperationStatus.NeedMoreData : OperationStatus.Done, status);
+            Assert.Equal(i < 2 ? part : [], plain[..length]);
+        }
+
+        void Encode()
+        {
+            encoder.Begin(coding, coding == ContentCoding.Zstandard ? pool.TryRent() : null);
+            for (var i = 0; i < lengths.Length; i++)
+            {
+                var encoded = encoder.Transform(i < 2 ? part : [], isEnd: i == 2);
+                encoded.CopyTo(output.AsSpan(i * 100_000));
+                lengths[i] = encoded.Length;
+            }
+
+            encoder.Release();
         }
     }
 
@@ -110,9 +199,10 @@ public sealed class CompressionTests
     [Theory]
     [InlineData("gzip")]
     [InlineData("br")]
+    [InlineData("zstd")]
     public void Trailers_follow_a_compressed_body(string coding)
     {
-        using var plane = new HttpProxyFixture(Both);
+        using var plane = new HttpProxyFixture(All);
         var (client, server) = SendRequest(plane, coding);
 
         server.SendText(
@@ -163,6 +253,14 @@ public sealed class CompressionTests
         return (client, server);
     }
 
+    private static string ReceiveHead(Socket client)
+    {
+        var (head, next) = ("", new byte[1]);
+        while (!head.EndsWith("\r\n\r\n", StringComparison.Ordinal) && client.Receive(next) == 1)
+            head += (char)next[0];
+        return head;
+    }
+
     private static string TextOf(string response) =>
         response.IndexOf("\r\n\r\n", StringComparison.Ordinal) is >= 0 and var end
             ? Decompress(Dechunk(response[(end + 4)..]), "gzip")
@@ -187,6 +285,7 @@ public sealed class CompressionTests
         using Stream stream = coding switch
         {
             "br" => new BrotliStream(new MemoryStream(content), CompressionMode.Decompress),
+            "zstd" => new ZstandardStream(new MemoryStream(content), CompressionMode.Decompress),
             "deflate" => new DeflateStream(new MemoryStream(content), CompressionMode.Decompress),
             _ => new GZipStream(new MemoryStream(content), CompressionMode.Decompress),
         };
