@@ -40,7 +40,7 @@ internal static partial class MailboxReader
         var checkedBy = ReadCheckedBy(section, [.. backends.Select(backend => backend.Name).OrderBy(delivering.Contains)]);
         var delimiters = section.GetMatchingText("recipient-delimiter", Delimiters(), "must be punctuation marks other than @, or empty");
         section.RejectUnknownKeys(except: SocketMapRemoval.Key);
-        SocketMapRemoval.Report(section, hosts);
+        SocketMapRemoval.Report(section);
         if (backends.Count == 0)
         {
             if (ha.FindOwn("mailboxes") is ConfigObject { Fields.IsEmpty: false } unused)

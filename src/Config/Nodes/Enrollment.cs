@@ -8,21 +8,22 @@ namespace HaActors.Config.Nodes;
 /// How this machine takes part in a cluster that holds its configuration. It is kept in the state folder and supplies the keys that the
 /// node's file omits, so that a rewritten file does not take the node out of its cluster. Property names are JSON keys on disk.
 /// </summary>
-/// <param name="HostName">Unused. Release 0.12 rejects a record without it.</param>
 /// <param name="Address">The last address. The node selects another one if the machine no longer has it.</param>
 /// <param name="File">The absolute path of the node's file.</param>
 /// <param name="KeyFile">The absolute path of the cluster key, or empty.</param>
-internal sealed record Enrollment(
-    string Cluster, int Port, string Node, string HostName, string Interface, string Address, string File, string KeyFile)
+internal sealed record Enrollment(string Cluster, int Port, string Node, string Interface, string Address, string File, string KeyFile)
 {
     public const string FileName = "members.json";
+
+    /// <summary>Unused. Release 0.13 rejects a record without it.</summary>
+    public string HostName => Node;
 
     public static Enrollment Of(HostSettings settings, string file)
     {
         var node = settings.Services.Node;
         var cluster = settings.Cluster;
         var key = cluster.Key is null ? "" : Path.GetFullPath(cluster.Key.File);
-        return new Enrollment(cluster.Name, cluster.Port, node.Name, Environment.MachineName, node.Interface, $"{node.Address}", file, key);
+        return new Enrollment(cluster.Name, cluster.Port, node.Name, node.Interface, $"{node.Address}", file, key);
     }
 
     /// <summary>True if the file lists seeds, and therefore describes the node's place in the cluster itself.</summary>

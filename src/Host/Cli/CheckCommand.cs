@@ -38,7 +38,6 @@ internal static class CheckCommand
         using var variables = piped is null ? ServiceEnvironment.Borrow(file, errors) : ServiceEnvironment.Borrow(piped, errors);
         using var loader = NodeLoader.CreateReadOnly(SourceOf(file, piped), stateFolder);
         loader.AcceptsOtherFile = true;
-        loader.HasPeers = RunningRelease.HasUnconfiguredPeers;
         var reader = new HaConfigReader(interfaces, Environment.MachineName);
         var result = loader.Load(reader).RefuseUndecided();
         if (result.Own is { } own && ApplyReader.ReadClusterName(own.Root) is { } name && loader.StoreOf(name)?.IsPermitted() == false)

@@ -1,8 +1,5 @@
 using System.Diagnostics;
-using System.Net;
-using System.Net.NetworkInformation;
 using System.Net.Sockets;
-using HaActors.Config;
 using HaActors.Host.Admin.Management;
 
 namespace HaActors.Host.Cli;
@@ -25,15 +22,6 @@ internal static class RunningRelease
         {
             return null;
         }
-    }
-
-    /// <summary>True if a peer is connected to a node of release 0.12, which opens its cluster port unasked.</summary>
-    public static bool HasUnconfiguredPeers(HostSettings settings)
-    {
-        var port = new IPEndPoint(settings.Services.Node.Address, settings.Cluster.Port);
-        return !IPAddress.IsLoopback(port.Address) && Find(settings.Admin.Pbm.Socket) == "0.12"
-            && IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpConnections()
-                .Any(connection => connection.State == TcpState.Established && connection.LocalEndPoint.Equals(port));
     }
 
     /// <summary>Returns the ID of the process that listens on the socket, or null.</summary>

@@ -48,7 +48,6 @@ internal static class UpgradeTrialCommand
             return [damaged];
 
         using var loader = NodeLoader.CreateReadOnly(file, StateFolder.PathOf(""));
-        loader.HasPeers = RunningRelease.HasUnconfiguredPeers;
         var result = loader.Load(new HaConfigReader(Interfaces.ReadLocal(), Environment.MachineName)).RefuseUndecided();
         if (result.Settings is not { } settings)
             return [.. result.Errors.Select(error => $"{error}")];

@@ -25,9 +25,6 @@ internal sealed class NodeLoader(ConfigSource own, Func<string, RevisionStore?> 
     /// </summary>
     public bool AcceptsOtherFile { get; set; }
 
-    /// <inheritdoc cref="KeyRequirement.HasRunningPeers"/>
-    public Func<HostSettings, bool>? HasPeers { get; set; }
-
     /// <summary>The uncommitted bundle that takes the place of the stored revision during a rollout, or null.</summary>
     public string? TrialBundle { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
@@ -54,7 +51,7 @@ internal sealed class NodeLoader(ConfigSource own, Func<string, RevisionStore?> 
         var members = StoredState.ReadMembers(MemberFolder);
         var name = members?.Self?.Node ?? members?.Name;
         reader = reader.WithUndecided().WithOverlays(FindOverlay).WithEnrollment(file => FindEnrollment(file, members?.Self), name);
-        var key = new KeyRequirement(MemberFolder, members, StoredState.ReadAuthentication(MemberFolder)) { HasRunningPeers = HasPeers };
+        var key = new KeyRequirement(MemberFolder, members, StoredState.ReadAuthentication(MemberFolder));
         return StoredMailMap.RequireHashDomain(key.ApplyTo(own.Read(reader, number), AcceptsOtherFile), MemberFolder);
     }
 
@@ -93,7 +90,7 @@ internal sealed class NodeLoader(ConfigSource own, Func<string, RevisionStore?> 
         ApplyReader.ReadClusterName(file.Root) is { } cluster && File.Exists(Path.Combine(file.Folder, ClusterKeyReader.DefaultFileName))
         && StoreOf(cluster) is { IsReadable: true, History: { Nodes: [var node, ..] } history }
         && history.Revisions.Any(revision => revision.Issuer == Revision.JoinIssuer) && IPEndPoint.TryParse(node.Endpoint, out var nearby)
-            ? new Enrollment(cluster, nearby.Port, Node: "", HostName: "", Interface: "", $"{nearby.Address}", File: "", KeyFile: "")
+            ? new Enrollment(cluster, nearby.Port, Node: "", Interface: "", $"{nearby.Address}", File: "", KeyFile: "")
             : null;
 
     private ConfigOverlay? FindOverlay(string cluster, out string? error)

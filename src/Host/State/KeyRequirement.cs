@@ -10,9 +10,6 @@ internal sealed record KeyRequirement(string? StateFolder, MemberList? Members, 
 {
     private const string Key = "ha.cluster.key";
 
-    /// <summary>Detects the peers of a running node that has no cluster settings, and therefore stores no members.</summary>
-    public Func<HostSettings, bool>? HasRunningPeers { get; init; }
-
     /// <param name="mayBeDraft">True if the file need not be the node's own. The key is not expected beside a draft.</param>
     public ConfigResult ApplyTo(ConfigResult read, bool mayBeDraft)
     {
@@ -52,6 +49,6 @@ internal sealed record KeyRequirement(string? StateFolder, MemberList? Members, 
             return $"this node remembers other members in {Path.Combine(StateFolder!, Enrollment.FileName)}";
         }
 
-        return HasRunningPeers?.Invoke(settings) == true ? "the running node is connected to other members" : null;
+        return null;
     }
 }

@@ -49,14 +49,4 @@ public sealed record PlacementOrder(MailboxRules Rules, MailboxPlacement Placeme
     /// <summary>An order in which all hosts of the rules are in service, and no login waits.</summary>
     public static PlacementOrder Settled(MailboxRules rules) =>
         new(rules, new(Version: 1, Author: "", new(RulesCodec.Digest(rules), Stamp: 0, Node: ""), rules.Hosts), IsSettled: true);
-
-    /// <summary>
-    /// Returns an order under which a worker of release 0.12 keeps no session that this one forbids. That release gives a held user another
-    /// host unless the hold is a drained host. It cannot hash without the domain, so such rules leave it no host at all.
-    /// </summary>
-    public PlacementOrder ForRelease012()
-    {
-        var hold = new MailHost(MailboxRules.Hold, Weight: 0) { IsDrained = true };
-        return this with { Placement = Placement with { Hosts = Rules.IgnoresDomain ? [] : Placement.Hosts.Add(hold) } };
-    }
 }

@@ -161,15 +161,11 @@ public sealed class MailboxReaderTests
     }
 
     [Fact]
-    public void Socketmap_is_refused_with_the_lines_that_replace_it()
+    public void Socketmap_is_refused_with_its_replacement()
     {
-        const string old = "ha.mailboxes.socketmap { listen = \"10.77.0.100:8024\", allow = [10.77.0.5], recipient-delimiter = \"-\" }";
+        var error = TestConfig.ReadSingleError($"{Shared}ha.mailboxes.socketmap.allow = [10.77.0.5]");
 
-        var lines = TestConfig.ReadSingleError(Shared + old).Rule.Split("\n  ");
-
-        var settings = TestConfig.ReadValid($"{Shared}{lines[1]}\n{lines[2].Split('\n')[0]}").Services;
-        Assert.Equal("-", settings.Frontends.Single(each => each.Name == "lmtp").Login!.RecipientDelimiters);
-        Assert.Equal("virtual_transport = lmtp:inet:10.77.0.100:24", lines[3]);
+        Assert.Contains("LMTP service", error.Rule);
     }
 
     [Fact]
@@ -200,7 +196,7 @@ public sealed class MailboxReaderTests
     [Theory]
     [InlineData("storage = shared")]
     [InlineData("storage = local, default-server = 10.77.0.21")]
-    public void Held_user_has_no_host_even_for_a_worker_of_the_last_release(string storage)
+    public void Held_user_has_no_host(string storage)
     {
         using var files = new TempFiles();
 
@@ -208,8 +204,6 @@ public sealed class MailboxReaderTests
 
         Assert.True(Locate(locator, "Ann").IsHeld);
         Assert.NotNull(Locate(locator, "bob").Host);
-        var hosts = new PlacementOrder(locator.Rules, locator.Placement, IsSettled: true).ForRelease012().Placement.Hosts;
-        Assert.True(hosts.IsEmpty || hosts[^1] is { Name: MailboxRules.Hold, IsDrained: true, IsOut: false });
     }
 
     [Fact]

@@ -149,7 +149,7 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
         var others = offer.Members.Select(member => new KnownMember(member.Name, member.Endpoint)).Concat(offer.Roster);
         var members = MemberList.Create(offer.Cluster).Observe([new KnownMember(NodeName, $"{own}")], others, forgotten: []) with
         {
-            Self = new Enrollment(offer.Cluster, own.Port, NodeName, host, link, $"{own.Address}", files.Config, files.Key),
+            Self = new Enrollment(offer.Cluster, own.Port, NodeName, link, $"{own.Address}", files.Config, files.Key),
         };
         var read = Read(offer.NodeFile);
         OldFiles? old = null;
