@@ -85,10 +85,8 @@ internal static partial class NodeProcess
             proxy = supervisor.CreateProxy(reloader.Current.Services, inherited);
             arrival?.Proxy = proxy;
             ListReports.Connect(proxy, reloader, problems);
-            var usesNat = reloader.Current.Services.Frontends.Any(frontend => frontend.Kernel is { IsDirect: false });
             var forwarding = new KernelForwarding(
-                driftEvents, logs.CreateLogger("forward"), problems: problems, inherited: inherited?.Forwarding,
-                followsRelease012: usesNat && StoredState.FollowsRelease012(stateFolder));
+                driftEvents, logs.CreateLogger("forward"), problems: problems, inherited: inherited?.Forwarding);
             dataPlane = new CompositeDataPlane(proxy, forwarding);
             reloader.ListQuicPorts = () => proxy.Guard.QuicPorts;
             void AwaitWorker()

@@ -80,10 +80,6 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
         return TryDecode(path, format) is null ? format.Decode(File.ReadAllBytes(path)) : none;
     }
 
-    /// <summary>True if the node's last run was one of release 0.12, and the machine has not restarted since.</summary>
-    public static bool FollowsRelease012(string? folder) => ReadUndecided(folder) is null
-        && File.GetLastWriteTimeUtc(Path.Combine(folder!, IncidentFile)) > DateTime.UtcNow.AddMilliseconds(-Environment.TickCount64);
-
     /// <summary>Returns <see cref="KeyRequirement.AuthenticatedFolder"/>, which is empty if its file cannot be read.</summary>
     public static string? ReadAuthentication(string? folder)
     {

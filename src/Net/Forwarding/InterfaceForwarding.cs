@@ -49,16 +49,6 @@ internal sealed partial class InterfaceForwarding(Nft nft)
     }
 
     /// <summary>
-    /// Takes over the interfaces that release 0.12 has left on. It deleted its record once it had forwarded any other traffic, so
-    /// the only trace is that every interface forwards, although neither <c>ip_forward</c> nor the default for new interfaces is set.
-    /// </summary>
-    public void AdoptUnrecorded()
-    {
-        if (!IsOnGlobally && !IsOn("default") && !nft.HasTable("inet", Table) && ListPresent().All(IsOn))
-            _changed.UnionWith(ListPresent());
-    }
-
-    /// <summary>
     /// Turns forwarding off where this run or a crashed earlier run enabled it, unless it has since been turned on globally.
     /// </summary>
     public void Restore()

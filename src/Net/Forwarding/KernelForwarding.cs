@@ -63,10 +63,9 @@ public sealed partial class KernelForwarding : IDisposable
     /// <param name="ownsTables">False to act as if nftables did not support table ownership.</param>
     /// <param name="problems">Receives the frontends that the host blocks.</param>
     /// <param name="inherited">The state before an upgrade. Its rules stay in effect until <see cref="ReplaceInherited"/>.</param>
-    /// <param name="followsRelease012">True if that release may have enabled forwarding since the machine started.</param>
     public KernelForwarding(
         KernelDriftEvents driftEvents, ILogger logger, bool ownsTables = true, NodeProblems? problems = null,
-        ForwardingHandoff? inherited = null, bool followsRelease012 = false)
+        ForwardingHandoff? inherited = null)
     {
         _monitor = new ForwardingMonitor(problems ?? new NodeProblems(TimeProvider.System), logger);
         _logger = logger;
@@ -78,8 +77,6 @@ public sealed partial class KernelForwarding : IDisposable
         _direct = new DirectRouting(_nft);
         // Open nftables now, while a low descriptor number is available.
         Descriptor = _nft.Descriptor;
-        if (followsRelease012)
-            _forwarding.AdoptUnrecorded();
         if (inherited is { Rules.Length: > 0 })
             Inherit(inherited.Rules);
         else

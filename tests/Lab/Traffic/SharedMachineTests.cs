@@ -105,21 +105,19 @@ public sealed class SharedMachineTests
         site.Await("datagrams arrive", site.HasArrived);
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Forwarding_that_is_on_for_every_interface_is_filtered_only_after_the_previous_release(bool followsRelease012)
+    [Fact]
+    public void Forwarding_that_is_on_for_every_interface_is_not_filtered()
     {
         using var site = new Site("10.78.0.2");
         AddPrivateNetwork();
         Run("a", "sysctl -qw net.ipv4.conf.default.forwarding=0; for each in $(ls /sys/class/net); do "
             + "[ $each = lo ] || echo 1 >/proc/sys/net/ipv4/conf/$each/forwarding; done");
         Run("c", $"ip route add 10.78.0.0/24 via {Own}");
-        site.Open(Own, followsRelease012);
+        site.Open(Own);
 
         site.Await("datagrams are handled", () => site.HasArrived() || HasDropped());
 
-        Assert.Equal(followsRelease012, !site.HasArrived());
+        Assert.True(site.HasArrived());
     }
 
     [Theory]
@@ -220,10 +218,9 @@ public sealed class SharedMachineTests
 
         public NodeProblems Problems { get; } = new(TimeProvider.System);
 
-        public void Open(string bind, bool followsRelease012 = false) => NamespaceThread.Start("a", () =>
+        public void Open(string bind) => NamespaceThread.Start("a", () =>
         {
-            _forwarding = new KernelForwarding(
-                new KernelDriftEvents(), NullLogger.Instance, problems: Problems, followsRelease012: followsRelease012);
+            _forwarding = new KernelForwarding(new KernelDriftEvents(), NullLogger.Instance, problems: Problems);
             _forwarding.ReplacePool(new ServerPool("logs", BalanceAlgorithm.RoundRobin, [PoolServer]));
             _forwarding.Open(Frontend(bind));
         }).Join();
