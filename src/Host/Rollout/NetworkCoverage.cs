@@ -17,6 +17,9 @@ internal sealed class NetworkCoverage
         return inner.SelectMany(list => list.Parts).All(part => covering.Aggregate(part, Subtract).IsEmpty);
     }
 
+    /// <inheritdoc cref="Covers(ImmutableArray{NetworkList}, ImmutableArray{NetworkList})"/>
+    public bool Covers(ImmutableArray<IPNetwork> outer, ImmutableArray<IPNetwork> inner) => Subtract(inner, outer).IsEmpty;
+
     private ImmutableArray<IPNetwork> Subtract(ImmutableArray<IPNetwork> inner, ImmutableArray<IPNetwork> outer)
     {
         if (_rests.TryGetValue((inner, outer), out var rest))

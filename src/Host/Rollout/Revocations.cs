@@ -12,7 +12,8 @@ internal sealed class Revocations(NodeConfiguration previous, NodeConfiguration 
 
     public bool Exist() => ListRoutes().Any(each => Narrows(each.Before, each.After))
         || ListFrontends().Any(each => AddsGuards(each) || ChangesClientAuth(each.Before.Tls, each.After.Tls))
-        || ListClientAuthFiles(next).Except(ListClientAuthFiles(previous)).Any();
+        || ListClientAuthFiles(next).Except(ListClientAuthFiles(previous)).Any()
+        || BansMore(previous.Clients, next.Clients);
 
     private static IEnumerable<HttpRule> ListRules(FrontendSettings frontend) =>
         frontend.ConnectionRules.Concat(frontend.Http?.Rules ?? []);
@@ -45,6 +46,10 @@ internal sealed class Revocations(NodeConfiguration previous, NodeConfiguration 
     // A digest covers the content of the file, and its path as the operator wrote it.
     private static IEnumerable<KeyDigest> ListClientAuthFiles(NodeConfiguration settings) =>
         settings.Fingerprint?.Keys.Where(key => key.Path.Split('.')[^1] is "client-ca" or "client-crl") ?? [];
+
+    // An allowed client is exempt from the banned networks.
+    private bool BansMore(ClientLists before, ClientLists after) =>
+        !after.Banned.IsEmpty && !(_coverage.Covers(before.Banned, after.Banned) && _coverage.Covers(after.Allowed, before.Allowed));
 
     private IEnumerable<(HttpPoolSettings Before, HttpPoolSettings After)> ListRoutes()
     {

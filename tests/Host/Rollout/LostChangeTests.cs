@@ -89,6 +89,8 @@ public sealed class LostChangeTests : IAsyncLifetime
     [InlineData(Deny)]
     [InlineData("ha.sites.shop.allow = \"10.0.0.0/8\"\n")]
     [InlineData("ha.sites.shop.rules += \"deny if { src 192.0.2.1 }\"\n")]
+    [InlineData("ha.sites.shop.rules += \"return 403 if { src 192.0.2.1 }\"\n")]
+    [InlineData("ha.clients.banned = [\"192.0.2.1\"]\n")]
     public async Task Script_drops_the_refusal_of_an_edit_only_with_the_flag(string refusal)
     {
         await EditAsync(refusal);
