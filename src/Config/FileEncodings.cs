@@ -66,8 +66,24 @@ internal static partial class FileEncodings
             return 1;
         if (Utf8.IsValid(bytes))
             return null;
+        if (FindAppendedLine(bytes) is { } appended)
+            return appended;
         var text = comments.Replace(FileText.Decode(bytes), comment => comment.Value.Replace(FileText.Unreadable, '?'));
         return text.IndexOf(FileText.Unreadable) is >= 0 and var at ? FileText.LineAt(text, at) : null;
+    }
+
+    /// <summary>Finds UTF-8 that a shell has appended to UTF-16. It decodes without an error, as East Asian letters.</summary>
+    private static int? FindAppendedLine(byte[] bytes)
+    {
+        if (bytes is not ([0xFF, 0xFE, .., (byte)'\n'] or [0xFE, 0xFF, .., (byte)'\n']))
+            return null;
+        // Each ASCII character of UTF-16 has a zero byte, so the appended text follows the last such character.
+        var start = Math.Max(2, (Array.LastIndexOf(bytes, (byte)0) | 1) + 1);
+        var rest = bytes.AsSpan(Math.Min(start, bytes.Length));
+        if (rest.IndexOf((byte)'\n') < 2 || !Utf8.IsValid(rest) || rest.ContainsAnyInRange((byte)1, (byte)8))
+            return null;
+        var text = FileText.Decode(bytes[..start]);
+        return FileText.LineAt(text, text.Length);
     }
 
     private static void Report(ConfigReadContext reading, string path, string file, int? line, Regex comments)

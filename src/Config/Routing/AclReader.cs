@@ -59,7 +59,11 @@ internal sealed partial class AclReader
             if (RuleTokenizer.Split(line.Text) is null)
                 throw new FormatException("a quote is not closed");
             foreach (Match map in MapFilePattern().Matches(line.Text))
+            {
                 reading.RecordList(line.Path, map.Groups[1].Value);
+                MapLines.Validate(reading, line.Path, map.Groups[1].Value);
+            }
+
             return parse(file => reading.RecordList(line.Path, file));
         });
 

@@ -105,7 +105,7 @@ internal static class CheckCommand
         string[] notes =
         [
             .. result.Warnings, .. IncompleteChains.FindWarnings(settings.Services),
-            .. ClientCertificateUsage.FindWarnings(settings.Services), .. MapWarnings.Find(settings.Services),
+            .. ClientCertificateUsage.FindWarnings(settings.Services),
             .. RouteWarnings.Find(settings.Services),
         ];
         foreach (var note in notes)

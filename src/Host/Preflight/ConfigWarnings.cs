@@ -24,7 +24,6 @@ internal static class ConfigWarnings
         .. MissingPrograms.FindWarnings(settings.Services),
         .. MissingDnsKeys.FindWarnings(settings.Services),
         .. RootPrograms.FindWarnings(settings.Services),
-        .. MapWarnings.Find(settings.Services),
         .. RouteWarnings.Find(settings.Services),
         .. ProviderWarnings.Find(settings),
         .. UnreachableFrontends.FindWarnings(settings, interfaces),

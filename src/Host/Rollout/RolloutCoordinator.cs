@@ -1,10 +1,7 @@
-using System.Text.Unicode;
 using HaActors.Config;
-using HaActors.Config.Mailboxes;
 using HaActors.Config.Syntax;
 using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
-using HaActors.Net.Files;
 using static HaActors.Host.Rollout.RolloutText;
 
 namespace HaActors.Host.Rollout;
@@ -72,15 +69,11 @@ internal sealed class RolloutCoordinator(
     private async Task RefuseNewFileErrorsAsync(ConfigBundle bundle)
     {
         var running = reloader.Loaded;
-        var isText = bundle.ListFiles().Values.All(content => Utf8.IsValid(content) && !content.Contains((byte)0));
-        if (running.Own is not { } own || (isText && running.Settings?.Services.Mailboxes?.HasMap != true))
+        if (running.Own is not { } own)
             return;
         var reader = reloader.CreateReader().WithUndecided();
         var read = await agent.WithoutPruningAsync(() => reader.ReadDocument(own, Store.Unpack("", bundle), revision: 1));
-        RevisionException.ThrowIfAny(read.Undecided.Where(setting => IsInFile(setting) && !running.HasUndecided(setting)));
-
-        static bool IsInFile(ConfigError setting) =>
-            setting.Path == UserMapReader.Path || setting.Rule.EndsWith(FileText.InvalidEncoding, StringComparison.Ordinal);
+        RevisionException.ThrowIfAny(read.Undecided.Where(setting => !running.HasUndecided(setting)));
     }
 
     /// <summary>Applies the configuration of an earlier revision as a new revision.</summary>
