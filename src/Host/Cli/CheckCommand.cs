@@ -120,12 +120,15 @@ internal static class CheckCommand
     /// <summary>Validates the revision with the files that a reload would publish. Returns false after writing their errors.</summary>
     private static bool ValidateChangedFiles(RevisionStore store, ConfigResult running, HaConfigReader reader, TextWriter errors)
     {
-        var changes = store.FindChangedFiles(running);
+        var changes = new FileChangeFinder(store).Find(running);
         List<string> faults = [.. changes.Refusals.Values];
         try
         {
             if (changes.Publishable.Concat(changes.Conflicts).ToList() is [_, ..] files)
-                faults.AddRange(ListErrors(reader.ReadDocument(running.Own!, store.Preview(running.Overlay!, files), revision: 1)));
+            {
+                var preview = store.Preview(running.Overlay!, FileChanges.Read(files));
+                faults.AddRange(ListErrors(reader.ReadDocument(running.Own!, preview, revision: 1)));
+            }
         }
         catch (Exception e) when (RevisionException.IsExpected(e))
         {

@@ -69,8 +69,8 @@ internal static class UpgradeTrialCommand
     /// <summary>The next start or reload would publish them, although the operator may not have finished.</summary>
     private static IEnumerable<string> FindPendingFiles(RevisionStore? store, ConfigResult result)
     {
-        var changes = store?.FindChangedFiles(result) ?? new FileChanges();
-        if (DeployedFiles.Exclude(changes.Edited.Concat(changes.Conflicts), result) is [_, ..] pending)
+        var changes = store is null ? new FileChanges() : new FileChangeFinder(store).Find(result);
+        if (FileChanges.ExcludeDeployed(changes.Edited.Concat(changes.Conflicts), result) is [_, ..] pending)
         {
             yield return $"Changed but not in effect: {FileChanges.NamesOf(pending)}. Before the upgrade, publish the change with "
                 + "haactors reload or config publish FILE, or discard it with haactors config fetch FILE.";

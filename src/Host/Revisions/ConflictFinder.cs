@@ -57,7 +57,7 @@ internal sealed class ConflictFinder(RevisionStore store)
         if (file.State == OriginalState.Changed)
             return file with { ChangeDigest = new PasswordComparison(file, local, cluster, cluster, logs.Of(file.Path)).ChangeDigest };
 
-        var earlier = store.Versions.FindEarlier(file) is { } before ? new EntryFile(file.Kind, before) : null;
+        var earlier = FindEarlier(file) is { } before ? new EntryFile(file.Kind, before) : null;
         var comparison = new EntryComparison(file, local, cluster, earlier, logs.Of(file.Path));
         List<string> undone = [.. deployment is null ? comparison.ListUndone() : comparison.ListUndone(deployment)];
         file = file with
@@ -67,6 +67,16 @@ internal sealed class ConflictFinder(RevisionStore store)
             Undone = new EntryReport(local, cluster).DescribeUndone(undone),
         };
         return file.Kind == FileKind.Passwords ? AddSalts(file, comparison.Passwords, undone) : file;
+    }
+
+    /// <summary>The content of this machine's file before its change. Null if the file is new, or that content is unknown.</summary>
+    private byte[]? FindEarlier(OriginalFile file)
+    {
+        if (file.Seen.Length == 0)
+            return null;
+        if (file.Seen == file.Digest)
+            return file.Read();
+        return store.SeenContents.Find(file.Seen) ?? store.Versions.FindContent(file.Path, file.Seen);
     }
 
     private OriginalFile AddSalts(OriginalFile file, PasswordComparison passwords, List<string> undone) => file with

@@ -10,16 +10,11 @@ internal static partial class DeployedFiles
     private const int MarkerFormat = 1, MaxMarkerBytes = 256;
 
     /// <summary>
-    /// Leaves out the files that the role lists in the node's file, so that a start never publishes them. They are comments there, because
-    /// an earlier release would refuse a new key.
+    /// Returns the files that the role lists in the node's file, which a start never publishes. They are comments there, because an earlier
+    /// release would refuse a new key.
     /// </summary>
-    public static List<OriginalFile> Exclude(IEnumerable<OriginalFile> files, ConfigResult running)
-    {
-        var changed = files.Where(file => file.IsChanged || file.State == OriginalState.Removed).ToList();
-        var text = changed.Count > 0 ? running.Own?.LoadText()?.Text : null;
-        var deployed = Mark().Matches(text ?? "").Select(mark => Path.GetFullPath(mark.Groups[1].Value)).ToHashSet();
-        return changed.FindAll(file => !deployed.Contains(file.Path));
-    }
+    public static IEnumerable<string> List(ConfigResult running) =>
+        Mark().Matches(running.Own?.LoadText()?.Text ?? "").Select(mark => Path.GetFullPath(mark.Groups[1].Value));
 
     /// <summary>
     /// Whether a file has content that the role has yet to apply. The role writes the digest to <c>.NAME.pending</c> before it replaces the
@@ -31,7 +26,7 @@ internal static partial class DeployedFiles
         try
         {
             return File.Exists(marker) && InputFile.ReadText(marker, MaxMarkerBytes).Split(' ', '\n') is [var format, var digest, ..]
-                && format == $"{MarkerFormat}" && digest == OriginalFiles.DigestOf(path);
+                && format == $"{MarkerFormat}" && digest == FileDigest.Of(path);
         }
         catch (InputFileException)
         {

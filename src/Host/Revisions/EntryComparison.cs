@@ -53,7 +53,7 @@ internal sealed class EntryComparison(OriginalFile file, EntryFile local, EntryF
     private bool HasChanged(string entry) => log.Find(entry)?.Revision > file.SeenAt;
 
     private ChangeCause FindLastChange(string key) =>
-        new[] { key, local.EntryOf(key), cluster.EntryOf(key), PasswordComparison.DoubtOf(local.EntryOf(key)) }
+        new[] { key, local.EntryOf(key), cluster.EntryOf(key), FileLog.DoubtOf(local.EntryOf(key)) }
             .Select(log.Find).MaxBy(cause => cause?.Revision) ?? log.Initial;
 
     private bool Overrides(Deployment deployment, ChangeCause cause) => deployment.Overrides(cause, file, log);

@@ -18,9 +18,11 @@ internal sealed class FileChangeFinder(RevisionStore store)
     // A stale certificate is examined at every synchronization, and loading it takes milliseconds.
     private readonly Dictionary<string, LoadedCertificate> _loaded = [];
 
+    public RevisionStore Store => store;
+
     /// <param name="running">A valid configuration.</param>
     /// <param name="deployment">Null for a reload.</param>
-    public FileChanges Find(ConfigResult running, Deployment? deployment)
+    public FileChanges Find(ConfigResult running, Deployment? deployment = null)
     {
         if (running is not { Overlay: { Files.Count: > 0 } overlay, Settings.Services: var services })
             return new FileChanges();

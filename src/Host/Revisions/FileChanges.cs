@@ -1,4 +1,5 @@
 using HaActors.Actors.Common;
+using HaActors.Config;
 
 namespace HaActors.Host.Revisions;
 
@@ -94,9 +95,16 @@ internal sealed class FileChanges
         return names.Length > 0 ? $"replaces a later version than this node had: {names}" : null;
     }
 
-    /// <summary>Returns the bundle with the present content of the given files.</summary>
-    public static ConfigBundle Apply(ConfigBundle bundle, IEnumerable<OriginalFile> files) =>
-        bundle.WithFiles(files.DistinctBy(file => file.Path).ToDictionary(file => file.Path, file => file.ReadForCluster()));
+    /// <summary>Returns the present content of files, for <see cref="ConfigBundle.WithFiles"/>.</summary>
+    public static Dictionary<string, byte[]?> Read(IEnumerable<OriginalFile> files) =>
+        files.DistinctBy(file => file.Path).ToDictionary(file => file.Path, file => file.ReadForCluster());
+
+    /// <summary>Returns the changed files that are not <see cref="DeployedFiles"/>.</summary>
+    public static List<OriginalFile> ExcludeDeployed(IEnumerable<OriginalFile> files, ConfigResult running)
+    {
+        var changed = files.Where(file => file.IsChanged || file.State == OriginalState.Removed).ToList();
+        return changed.Count == 0 ? changed : [.. changed.ExceptBy(DeployedFiles.List(running), file => file.Path)];
+    }
 
     /// <summary>Returns why a reload must change nothing, or null.</summary>
     public string? FindObstacle(bool allowsRemoval) => ConflictMessage ?? (allowsRemoval ? null : EmptiedMessage);

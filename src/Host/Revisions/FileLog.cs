@@ -38,6 +38,9 @@ internal sealed record FileLog(bool IsComplete, ImmutableArray<LoggedChange> Cha
     public ChangeCause Initial =>
         field ??= new(0, IsComplete && Changes.All(change => change.Cause.Deployed is not null) ? "" : null, IsRolledBack: false);
 
+    /// <summary>The entry that records that a replaced password hash may be another salt of its successor.</summary>
+    public static string DoubtOf(string entry) => $"{entry}\n?";
+
     public ChangeCause? Find(string entry)
     {
         _causes ??= Changes.SelectMany(change => change.Entries, (change, digest) => (digest, change.Cause)).ToDictionary();
@@ -91,5 +94,5 @@ internal sealed record FileLogs(int Revision, Dictionary<string, FileLog> Files)
 
     /// <summary>Whether this machine has a version of a certificate that the cluster has replaced, other than by a rollback.</summary>
     public bool WasReplaced(string path) =>
-        OriginalFiles.DigestOf(path) is { Length: > 0 } digest && Of(path).Find(digest) is { IsRolledBack: false };
+        FileDigest.Of(path) is { Length: > 0 } digest && Of(path).Find(digest) is { IsRolledBack: false };
 }

@@ -4,8 +4,8 @@ namespace HaActors.Host.Revisions;
 /// <param name="Author">See <see cref="Revision.Author"/>.</param>
 internal sealed record LoggedCommand(string Author, bool IsRollback, bool IsDeployment)
 {
-    /// <summary>The node's files that it publishes.</summary>
-    public IReadOnlyList<OriginalFile> Files { get; init; } = [];
+    /// <summary>For each password file, the users whose replaced hash is in doubt instead of revoked.</summary>
+    public Dictionary<string, IReadOnlyList<string>> Resalted { get; init; } = [];
 }
 
 /// <summary>Derives the <see cref="FileLogs"/> of a history, also for the revisions of releases that wrote none.</summary>
@@ -69,7 +69,7 @@ internal sealed class FileLogBuilder(FileVersions versions, RevisionHistory hist
                     ? new ChangeCause(number, Deployed: null, IsRolledBack: false)
                     : new ChangeCause(number, deployed, command.IsRollback) { Author = command.Author };
                 var kind = kinds.GetValueOrDefault(path);
-                var users = command.Files.FirstOrDefault(file => file.Path == path)?.Resalted ?? [];
+                var users = command.Resalted.GetValueOrDefault(path, []);
                 log = kind.HasEntries()
                     ? AppendEntries(log, new(kind, versions.FindContent(path, earlier) ?? []), new(kind, content ?? []), users, cause)
                     : log.Append([earlier, digest], cause, FileLog.MaxVersions);
@@ -88,7 +88,7 @@ internal sealed class FileLogBuilder(FileVersions versions, RevisionHistory hist
         var changed = before.Grants.ToHashSet();
         changed.SymmetricExceptWith(after.Grants);
         changed.ExceptWith(equivalents.Keys.Concat(equivalents.Values));
-        changed.UnionWith(equivalents.Keys.Select(PasswordComparison.DoubtOf));
+        changed.UnionWith(equivalents.Keys.Select(FileLog.DoubtOf));
         return log.Rename(equivalents).Append(changed, cause, FileLog.MaxEntries);
     }
 

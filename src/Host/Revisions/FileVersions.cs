@@ -54,14 +54,6 @@ internal sealed class FileVersions(RevisionStore store)
     public string? FindLatestDigest(string path) =>
         store.History.Revisions.Reverse().Select(revision => FindDigest(revision, path)).OfType<string>().FirstOrDefault();
 
-    /// <summary>The content of this machine's file before its change. Null if the file is new, or that content is unknown.</summary>
-    public byte[]? FindEarlier(OriginalFile file)
-    {
-        if (file.Seen.Length == 0)
-            return null;
-        return file.Seen == file.Digest ? file.Read() : store.SeenContents.Find(file.Seen) ?? FindContent(file.Path, file.Seen);
-    }
-
     public byte[]? FindContent(string path, string digest) =>
         FindRevision(path, digest) is { } found ? TryRead(found.Bundle)?.ListFiles()[path] : null;
 

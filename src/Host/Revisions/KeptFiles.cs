@@ -16,13 +16,13 @@ internal sealed class KeptFiles
 
     /// <param name="changed">The files of this node that replace their copies.</param>
     /// <param name="onlyMissing">True for a text that was not exported, which uses only the copies of what this machine lacks.</param>
-    public static KeptFiles Of(RevisionStore store, IEnumerable<OriginalFile> changed, bool onlyMissing = false)
+    public static KeptFiles Of(RevisionStore store, Dictionary<string, byte[]?> changed, bool onlyMissing = false)
     {
         var kept = new KeptFiles();
         if (store.ReadBundle(store.History.Head.Bundle) is not { } head || !head.References.Values.Any(IsKept))
             return kept;
 
-        var bundle = FileChanges.Apply(head, changed);
+        var bundle = head.WithFiles(changed);
         foreach (var (set, folder) in store.UnpackFiles(bundle))
             kept._folders[set] = folder;
         kept._references.AddRange(bundle.References.Where(each => IsKept(each.Value)).Select(each => (each.Key, each.Value)));

@@ -1,10 +1,8 @@
 using System.Globalization;
-using System.Security.Cryptography;
 using HaActors.Config;
 using HaActors.Config.Syntax;
 using HaActors.Config.Tls;
 using HaActors.Net.Files;
-using HaActors.Net.Native;
 
 namespace HaActors.Host.Revisions;
 
@@ -113,7 +111,7 @@ internal sealed class OriginalFiles(RevisionStore store)
 
         OriginalFile Examine(string path)
         {
-            var digest = DigestOf(path);
+            var digest = FileDigest.Of(path);
             var folder = folders.FirstOrDefault(each => ConfigBundle.IsInFolder(path, each));
             var last = seen.GetValueOrDefault(path);
             if (digest == Missing)
@@ -154,23 +152,4 @@ internal sealed class OriginalFiles(RevisionStore store)
     private static List<string> ListCertificates(string folder) => Directory.Exists(folder)
         ? [.. CertificateFiles.Expand(new ConfigReadContext(), new ConfigScalar("", "", folder)).Select(file => file.Text)]
         : [];
-
-    /// <summary>Empty if the file is missing or unreadable.</summary>
-    public static string DigestOf(string path)
-    {
-        try
-        {
-            if (!File.Exists(path))
-                return Missing;
-            using var stream = NonBlockingFile.OpenRead(path);
-            if (!stream.CanSeek)
-                return Missing;
-            // A device has no length, and may have no end.
-            return Convert.ToHexStringLower(SHA256.HashData(stream.Length == 0 ? Stream.Null : stream));
-        }
-        catch (Exception e) when (RevisionException.IsExpected(e))
-        {
-            return Missing;
-        }
-    }
 }

@@ -32,11 +32,8 @@ internal sealed class PasswordComparison(OriginalFile file, EntryFile local, Ent
 
     private bool RepeatsChange => OwnChanges.Count > 0 && NewChanges.Count == 0;
 
-    /// <summary>The entry of the <see cref="FileLog"/> that puts a replaced hash in doubt.</summary>
-    public static string DoubtOf(string entry) => $"{entry}\n?";
-
     /// <summary>Whether the file would bring back an earlier password of a user that both sides have.</summary>
-    public bool IsUndone(string user) => IsRevoked(user) || (!RepeatsChange && HasChanged(DoubtOf(local.EntryOf(user))));
+    public bool IsUndone(string user) => IsRevoked(user) || (!RepeatsChange && HasChanged(FileLog.DoubtOf(local.EntryOf(user))));
 
     /// <summary>Whether a user prevents the change only until another node makes it too.</summary>
     public bool AwaitsOtherNode(string user) => NewChanges.Count > 0 && cluster.Has(user) && (local.Has(user) ? !IsRevoked(user) : IsNew);

@@ -24,7 +24,6 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
     private readonly ConcurrentDictionary<string, byte[]> _unsaved = [];
     private readonly FileCopies _copies = new(Path.Combine(folder, CopiesName), (path, content) => Write(folder, write, path, content));
     private RevisionHistory? _history;
-    private FileChangeFinder? _changes;
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
@@ -48,7 +47,7 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
     /// <summary>For each file that the revision names, the digest of the last content on this machine that needed no publishing.</summary>
     public Dictionary<string, string> SeenFiles => Try(() => ReadDigests(SeenFile))?.Keys ?? [];
 
-    /// <summary>For each file, that digest with its revision. See <see cref="OriginalFiles.FormatBase"/>.</summary>
+    /// <summary>For each file, that digest with its revision.</summary>
     public Dictionary<string, string> SeenRevisions => Try(() => ReadDigests(SeenRevisionsFile))?.Keys ?? [];
 
     /// <summary>For each environment variable of the revision, the digest of this node's value, and when it has changed.</summary>
@@ -113,13 +112,9 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
 
     public void SaveSeenVariables(Dictionary<string, string> names) => SaveDigests(VariablesFile, names.Count > 0 ? names : null);
 
-    /// <inheritdoc cref="FileChangeFinder.Find"/>
-    public FileChanges FindChangedFiles(ConfigResult running, Deployment? deployment = null) =>
-        LazyInitializer.EnsureInitialized(ref _changes, () => new FileChangeFinder(this)).Find(running, deployment);
-
-    /// <summary>Returns the running revision with the present content of some of this node's files.</summary>
-    public ConfigOverlay Preview(ConfigOverlay running, IEnumerable<OriginalFile> files) =>
-        Unpack(running.Id, FileChanges.Apply(ReadBundle(running.Id)!, files));
+    /// <summary>Returns the running revision with another content of some files.</summary>
+    public ConfigOverlay Preview(ConfigOverlay running, Dictionary<string, byte[]?> contents) =>
+        Unpack(running.Id, ReadBundle(running.Id)!.WithFiles(contents));
 
     public void AddBundle(byte[] bundle) => Enqueue(PathOf(ConfigBundle.IdOf(bundle)), bundle);
 

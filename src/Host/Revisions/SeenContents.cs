@@ -21,15 +21,16 @@ internal sealed class SeenContents(string folder, Action<string, byte[]> write)
         }
     }
 
-    /// <summary>Stores the contents that the files need, and deletes all others.</summary>
-    public void Update(IReadOnlyList<OriginalFile> files)
+    /// <summary>Stores the present contents, and deletes those that are no longer needed.</summary>
+    /// <param name="needed">Digests.</param>
+    public void Update(IEnumerable<string> needed, IEnumerable<(string Digest, Func<byte[]> Read)> present)
     {
         try
         {
             var stored = Directory.Exists(folder) ? Directory.GetFiles(folder) : [];
-            foreach (var unused in stored.ExceptBy(files.Select(file => file.Seen), Path.GetFileName))
+            foreach (var unused in stored.ExceptBy(needed, Path.GetFileName))
                 File.Delete(unused);
-            foreach (var file in files.Where(NeedsCopy).ExceptBy(stored, file => PathOf(file.Digest)))
+            foreach (var file in present.ExceptBy(stored, file => PathOf(file.Digest)))
                 write(PathOf(file.Digest), RevisionJson.Encode(new StoredContent(CurrentFormat, file.Read())));
         }
         catch (Exception e) when (RevisionException.IsExpected(e))
@@ -37,8 +38,6 @@ internal sealed class SeenContents(string folder, Action<string, byte[]> write)
             // The next synchronization tries again.
         }
     }
-
-    private static bool NeedsCopy(OriginalFile file) => file.Digest.Length > 0 && file.Digest == file.Seen && file.Kind.HasEntries();
 
     private string PathOf(string digest) => Path.Combine(folder, digest);
 

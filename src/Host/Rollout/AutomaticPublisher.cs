@@ -26,8 +26,9 @@ internal sealed class AutomaticPublisher(
         try
         {
             var running = reloader.Loaded;
-            var files = running.Overlay is null ? [] : agent.Follower.Store.FindChangedFiles(running).All;
-            _changedAtStart = [.. from file in DeployedFiles.Exclude(files, running) where file.HasBase select (file.Path, file.Digest)];
+            var files = running.Overlay is null ? [] : agent.Follower.FindChangedFiles(running).All;
+            _changedAtStart =
+                [.. from file in FileChanges.ExcludeDeployed(files, running) where file.HasBase select (file.Path, file.Digest)];
         }
         catch (Exception e) when (RevisionException.IsExpected(e))
         {

@@ -147,7 +147,7 @@ internal sealed class FilePublisher(
 
             names = FileChanges.NamesOf(files);
             var result = await coordinator.ApplyFilesAsync(
-                history, FileChanges.Apply(head, files), names, areOriginals: true, options, files);
+                history, head.WithFiles(FileChanges.Read(files)), names, areOriginals: true, options, files);
             return result.Ok || result.Changed == true ? result : Fail(result.Text, result.Retry);
         }
         catch (Exception e)

@@ -20,7 +20,7 @@ internal sealed class OriginalComparison(Reloader reloader, RevisionFollower fol
             return new FileChanges();
 
         var head = follower.Store.History.Head;
-        var changes = follower.Store.FindChangedFiles(running, deployment);
+        var changes = follower.FindChangedFiles(running, deployment);
         var changed = changes.Conflicts.FindAll(file => file.IsChanged);
         var copies = await AskPeersAsync(changed, file => file.Digest);
         foreach (var file in changed.Where(file => IsCurrentOnOne(file, copies) || (file.IsNewAndShorter && IsOnAll(file, copies))))
@@ -52,7 +52,7 @@ internal sealed class OriginalComparison(Reloader reloader, RevisionFollower fol
     public Dictionary<string, bool> Compare(RolloutRequest.CompareFiles request)
     {
         var store = follower.Store;
-        var files = store.History.Contains(request.Known) ? store.FindChangedFiles(reloader.Loaded).All : [];
+        var files = store.History.Contains(request.Known) ? follower.FindChangedFiles(reloader.Loaded).All : [];
         return files
             .Where(file => request.Digests.TryGetValue(file.Path, out var sent) && (sent == file.Digest || sent == file.ChangeDigest))
             .ToDictionary(file => file.Path, file => file.State is OriginalState.InSync or OriginalState.Changed);
@@ -63,7 +63,7 @@ internal sealed class OriginalComparison(Reloader reloader, RevisionFollower fol
     {
         try
         {
-            return reloader.Loaded.Overlay is null ? "" : follower.Store.FindChangedFiles(reloader.Loaded).OutdatedMessage ?? "";
+            return reloader.Loaded.Overlay is null ? "" : follower.FindChangedFiles(reloader.Loaded).OutdatedMessage ?? "";
         }
         catch (Exception e) when (RevisionException.IsExpected(e))
         {

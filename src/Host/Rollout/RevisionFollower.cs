@@ -13,6 +13,7 @@ internal sealed class RevisionFollower(Reloader reloader, IRolloutNetwork networ
 {
     private HistoryComparison _comparison = new("", [], []);
     private ConfigResult? _examined;
+    private volatile FileChangeFinder? _changes;
     private IgnoredEdits _edits = IgnoredEdits.None;
 
     /// <exception cref="RevisionException">This node does not accept <c>config apply</c>.</exception>
@@ -50,6 +51,14 @@ internal sealed class RevisionFollower(Reloader reloader, IRolloutNetwork networ
         var overlay = Store.Unpack(bundle);
         return new ConfigSource(
             "the cluster's configuration", (reader, number) => reader.ReadDocument(reloader.Loaded.Own!, overlay, number));
+    }
+
+    /// <inheritdoc cref="FileChangeFinder.Find"/>
+    public FileChanges FindChangedFiles(ConfigResult running, Deployment? deployment = null)
+    {
+        if (_changes is not { } finder || finder.Store != Store)
+            _changes = finder = new FileChangeFinder(Store);
+        return finder.Find(running, deployment);
     }
 
     public Task<HistoryComparison> CompareAsync() => Fetcher.CompareAsync(
@@ -134,10 +143,11 @@ internal sealed class RevisionFollower(Reloader reloader, IRolloutNetwork networ
 
     private void UpdateChangedFiles()
     {
-        var changes = Store.FindChangedFiles(reloader.Loaded);
+        var changes = FindChangedFiles(reloader.Loaded);
         Store.SaveSeenFiles(changes.Seen);
         Store.SaveSeenRevisions(changes.SeenRevisions);
-        Store.SeenContents.Update(changes.All);
+        var unchanged = changes.All.Where(file => file.Digest.Length > 0 && file.Digest == file.Seen && file.Kind.HasEntries());
+        Store.SeenContents.Update(changes.Seen.Values, unchanged.Select(file => (file.Digest, new Func<byte[]>(file.Read))));
         HasRenewals = changes.Renewed.Count > 0;
         status.ReportChangedFiles(changes);
         status.ReportChangedIncludes(DescribeChangedIncludes(reloader.Current.Services.Node.Name));

@@ -221,7 +221,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
             RevisionException.ThrowIfAny(changes.Refusals.Values.Append(changes.FindObstacle(consent.AllowsRemoval)).OfType<string>());
             var source = reloader.Source with
             {
-                Read = (reader, number) => reader.ReadDocument(own, Store.Preview(overlay, changes.Publishable), number),
+                Read = (reader, number) => reader.ReadDocument(own, Store.Preview(overlay, FileChanges.Read(changes.Publishable)), number),
             };
             if (changes.Publishable.Count > 0)
                 next = await WithoutPruningAsync(() => Validate(source, consent));

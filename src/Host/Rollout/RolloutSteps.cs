@@ -27,7 +27,8 @@ internal sealed class RolloutSteps(Reloader reloader, RolloutAgent agent, IRollo
         var options = change.Options;
         var author = (Revision.OwnFiles with { Issuer = options.Issuer, Node = reloader.Current.Services.Node.Name }).Author;
         var isDeployment = !change.IsRollback && !options.IsPublication;
-        var command = new LoggedCommand(author, change.IsRollback, isDeployment) { Files = change.Taken };
+        var resalted = change.Taken.DistinctBy(file => file.Path).ToDictionary(file => file.Path, file => file.Resalted);
+        var command = new LoggedCommand(author, change.IsRollback, isDeployment) { Resalted = resalted };
         var encoded = RevisionJson.Encode(new FileLogBuilder(agent.Follower.Store.Versions, change.Base).AddLogs(bundle, command));
         var id = ConfigBundle.IdOf(encoded);
         if (!agent.Offers.TryAdd(id, encoded))

@@ -38,7 +38,7 @@ internal sealed class TextApplier(Reloader reloader, RolloutAgent agent, Rollout
             changes = LeaveOutChangedFiles(changes, current, options);
         var reader = isEdit ? reloader.CreateReader().WithUndecided() : reloader.CreateReader();
         var built = await agent.WithoutPruningAsync(() => origin is null
-            ? BuildBundle(text, reader, KeptFiles.Of(Store, ListChanged(changes), onlyMissing: true))
+            ? BuildBundle(text, reader, KeptFiles.Of(Store, ReadChanged(changes), onlyMissing: true))
             : BuildExportedBundle(text, reader, changes, current));
         var root = ConfigTree.Parse(text, [])!;
         if (isEdit && CopiedIncludes.DescribeCopying(text) is { } copying)
@@ -160,8 +160,8 @@ internal sealed class TextApplier(Reloader reloader, RolloutAgent agent, Rollout
             select rejected.Message);
     }
 
-    private static IEnumerable<OriginalFile> ListChanged(FileChanges changes) =>
-        changes.Publishable.Concat(changes.Whole.Where(file => file.State != OriginalState.InSync));
+    private static Dictionary<string, byte[]?> ReadChanged(FileChanges changes) =>
+        FileChanges.Read(changes.Publishable.Concat(changes.Whole.Where(file => file.State != OriginalState.InSync)));
 
     private ConfigBundle BuildBundle(ConfigText text, HaConfigReader reader, KeptFiles kept) =>
         BundleBuilder.Build(text, reloader.Loaded, reader, kept);
@@ -170,7 +170,7 @@ internal sealed class TextApplier(Reloader reloader, RolloutAgent agent, Rollout
     private ConfigBundle BuildExportedBundle(
         ConfigText text, HaConfigReader reader, FileChanges changes, Dictionary<string, byte[]> current)
     {
-        var bundle = BuildBundle(text, reader, KeptFiles.Of(Store, ListChanged(changes)));
+        var bundle = BuildBundle(text, reader, KeptFiles.Of(Store, ReadChanged(changes)));
 
         // A new key may name a file that the cluster has already.
         var reread = bundle.FileSets.Values.SelectMany(set => set)

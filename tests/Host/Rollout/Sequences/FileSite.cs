@@ -89,7 +89,7 @@ internal sealed class FileSite : IDisposable
 
     /// <summary>Marks the present content of a node's file, as the Ansible role does until its apply.</summary>
     public void MarkPending(Node node, string name) =>
-        Write(node, $".{name}.pending", $"1 {OriginalFiles.DigestOf($"{Folder}-{node.Name}/{name}")} -\n");
+        Write(node, $".{name}.pending", $"1 {FileDigest.Of($"{Folder}-{node.Name}/{name}")} -\n");
 
     public string WriteCertificate(int days, params Node[] nodes)
     {
