@@ -5,6 +5,7 @@ using HaActors.Config.Values;
 using HaActors.Host.Common;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
+using HaActors.Host.SharedFiles;
 using HaActors.Host.State;
 using HaActors.Net.Common;
 using HaActors.Net.Model;

@@ -7,6 +7,7 @@ using HaActors.Host.Logging;
 using HaActors.Host.Peers;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
+using HaActors.Host.SharedFiles;
 using HaActors.Host.State;
 using HaActors.Host.Upgrade;
 using HaActors.Net.Status;

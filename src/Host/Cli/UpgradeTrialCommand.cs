@@ -6,6 +6,7 @@ using HaActors.Host.Common;
 using HaActors.Host.Lifecycle;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
+using HaActors.Host.SharedFiles;
 using HaActors.Host.State;
 using HaActors.Host.Upgrade;
 using HaActors.Host.Worker;

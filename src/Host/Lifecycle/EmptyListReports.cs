@@ -1,6 +1,7 @@
 using HaActors.Actors.Common;
 using HaActors.Config;
 using HaActors.Host.Revisions;
+using HaActors.Host.SharedFiles;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
 

@@ -8,7 +8,7 @@ using HaActors.Host.Commands;
 using HaActors.Host.Common;
 using HaActors.Host.Logging;
 using HaActors.Host.Preflight;
-using HaActors.Host.Revisions;
+using HaActors.Host.SharedFiles;
 using HaActors.Host.State;
 using HaActors.Host.Upgrade;
 using HaActors.Host.Worker;

@@ -1,5 +1,6 @@
 using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
+using HaActors.Host.SharedFiles;
 
 namespace HaActors.Host.Rollout;
 

@@ -1,6 +1,7 @@
 using HaActors.Actors.Common;
 using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
+using HaActors.Host.SharedFiles;
 using HaActors.Net.Files;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Native;

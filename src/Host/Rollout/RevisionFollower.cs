@@ -1,6 +1,7 @@
 using HaActors.Config;
 using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
+using HaActors.Host.SharedFiles;
 using HaActors.Host.State;
 
 namespace HaActors.Host.Rollout;

@@ -1,5 +1,6 @@
 using HaActors.Actors.Common;
 using HaActors.Host.Revisions;
+using HaActors.Host.SharedFiles;
 using HaActors.Net.Status;
 
 namespace HaActors.Host.Rollout;

@@ -1,5 +1,6 @@
 using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
+using HaActors.Host.SharedFiles;
 using static HaActors.Host.Rollout.RolloutText;
 
 namespace HaActors.Host.Rollout;

@@ -8,6 +8,7 @@ using HaActors.Host.Joining;
 using HaActors.Host.Lists;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
+using HaActors.Host.SharedFiles;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
 using static HaActors.Host.Rollout.RolloutRequest;

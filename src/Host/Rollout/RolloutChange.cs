@@ -1,4 +1,5 @@
 using HaActors.Host.Revisions;
+using HaActors.Host.SharedFiles;
 
 namespace HaActors.Host.Rollout;
 

@@ -2,6 +2,7 @@ using HaActors.Config;
 using HaActors.Config.Syntax;
 using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
+using HaActors.Host.SharedFiles;
 using static HaActors.Host.Rollout.RolloutText;
 
 namespace HaActors.Host.Rollout;

@@ -27,7 +27,7 @@ internal sealed record RolloutOptions(string Issuer, Action<string> Progress)
     /// <summary>The change is applied only if this is the cluster's current revision. Null means no such condition.</summary>
     public int? IfRevision { get; init; }
 
-    /// <inheritdoc cref="Revisions.Deployment.Published"/>
+    /// <inheritdoc cref="SharedFiles.Deployment.Published"/>
     public IReadOnlyList<string> Published { get; init; } = [];
 
     /// <summary>The environment variables that take this node's value.</summary>

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using HaActors.Host.Revisions;
+using HaActors.Host.SharedFiles;
 using HaActors.Host.State;
 
 namespace HaActors.Host.Rollout;

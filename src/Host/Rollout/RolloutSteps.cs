@@ -3,6 +3,7 @@ using HaActors.Config;
 using HaActors.Config.Nodes;
 using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
+using HaActors.Host.SharedFiles;
 using HaActors.Net.Mailboxes;
 using HaActors.Net.Model.Checks;
 using HaActors.PbmProtocol;

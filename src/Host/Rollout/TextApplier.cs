@@ -4,6 +4,7 @@ using HaActors.Config.Syntax;
 using HaActors.Config.Tls;
 using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
+using HaActors.Host.SharedFiles;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using static HaActors.Host.Rollout.RolloutText;

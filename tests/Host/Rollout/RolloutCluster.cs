@@ -6,6 +6,7 @@ using HaActors.Config.Credentials;
 using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
 using HaActors.Host.Rollout;
+using HaActors.Host.SharedFiles;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Status;

@@ -8,6 +8,7 @@ using HaActors.Config.Credentials;
 using HaActors.Config.Values;
 using HaActors.Host.Acme;
 using HaActors.Host.Revisions;
+using HaActors.Host.SharedFiles;
 using HaActors.Host.State;
 using HaActors.Net.Names;
 using HaActors.Net.Status;

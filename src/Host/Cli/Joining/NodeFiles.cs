@@ -1,6 +1,7 @@
 using System.Globalization;
 using HaActors.Host.Acme;
 using HaActors.Host.Revisions;
+using HaActors.Host.SharedFiles;
 using HaActors.Host.State;
 
 namespace HaActors.Host.Cli.Joining;

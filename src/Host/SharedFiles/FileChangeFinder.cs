@@ -1,10 +1,11 @@
 using HaActors.Config;
 using HaActors.Config.Syntax;
 using HaActors.Config.Tls;
+using HaActors.Host.Revisions;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 
-namespace HaActors.Host.Revisions;
+namespace HaActors.Host.SharedFiles;
 
 /// <summary>Decides which changed files may be published. A certificate and its key count as one file. Thread-safe.</summary>
 internal sealed class FileChangeFinder(RevisionStore store)

@@ -1,7 +1,8 @@
 using HaActors.Actors.Common;
 using HaActors.Config;
+using HaActors.Host.Revisions;
 
-namespace HaActors.Host.Revisions;
+namespace HaActors.Host.SharedFiles;
 
 /// <summary>The files that the cluster's revision names, and that differ on this machine.</summary>
 internal sealed class FileChanges

@@ -2,8 +2,9 @@ using System.Text;
 using HaActors.Config;
 using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
+using HaActors.Host.Tests.Rollout;
 
-namespace HaActors.Host.Tests.Rollout;
+namespace HaActors.Host.Tests.SharedFiles;
 
 /// <summary>A deleted user stays out. Revision 1 has alice and bob. The nodes share one disk, so h3 is down while bob is deleted.</summary>
 public sealed class SharedPasswordTests : IAsyncLifetime

@@ -2,7 +2,7 @@ using HaActors.Host.Commands;
 using HaActors.Tests.Shared;
 using static HaActors.Host.Tests.Rollout.RolloutCluster;
 
-namespace HaActors.Host.Tests.Rollout.Sequences;
+namespace HaActors.Host.Tests.SharedFiles.Sequences;
 
 /// <summary>The limits and the output of <c>config apply --publish</c>, on a pair with the users 1 and 2.</summary>
 [Trait("Tier", "Full")]

@@ -1,4 +1,6 @@
-namespace HaActors.Host.Revisions;
+using HaActors.Host.Revisions;
+
+namespace HaActors.Host.SharedFiles;
 
 /// <summary>Finds the clients that an earlier version of a file would admit again, and the commands that have locked them out.</summary>
 internal sealed class Readmissions(RevisionStore store, ConfigBundle bundle)

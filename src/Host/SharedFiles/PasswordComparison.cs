@@ -1,6 +1,7 @@
 using System.Text;
+using HaActors.Host.Revisions;
 
-namespace HaActors.Host.Revisions;
+namespace HaActors.Host.SharedFiles;
 
 /// <summary>
 /// Tells another salt from another password. Two hashes do not show it, so the evidence is how they came about: a tool makes each change on

@@ -1,4 +1,6 @@
-namespace HaActors.Host.Revisions;
+using HaActors.Host.Revisions;
+
+namespace HaActors.Host.SharedFiles;
 
 /// <summary>A <c>config apply</c>. It also sends the unchanged files that earlier deployments have outdated.</summary>
 /// <param name="ExportedAt">The number of the revision from which its text was exported, or null.</param>

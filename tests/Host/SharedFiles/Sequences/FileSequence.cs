@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using static HaActors.Host.Tests.Rollout.RolloutCluster;
 
-namespace HaActors.Host.Tests.Rollout.Sequences;
+namespace HaActors.Host.Tests.SharedFiles.Sequences;
 
 /// <summary>
 /// Operators change one admitting file on three nodes at random, minutes or hours apart, and never resolve a refusal. The model knows what

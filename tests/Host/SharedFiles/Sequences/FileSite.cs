@@ -4,12 +4,13 @@ using HaActors.Config;
 using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
 using HaActors.Host.Rollout;
+using HaActors.Host.Tests.Rollout;
 using HaActors.Net.Model;
 using HaActors.Proxy.Actions;
 using HaActors.Tests.Shared;
 using static HaActors.Host.Tests.Rollout.RolloutCluster;
 
-namespace HaActors.Host.Tests.Rollout.Sequences;
+namespace HaActors.Host.Tests.SharedFiles.Sequences;
 
 /// <summary>How the configuration uses the file that admits or blocks clients.</summary>
 public enum AccessUse

@@ -1,4 +1,6 @@
-namespace HaActors.Host.Revisions;
+using HaActors.Host.Revisions;
+
+namespace HaActors.Host.SharedFiles;
 
 /// <summary>Chooses between this node's and the cluster's version of each file that the text of a <c>config apply</c> names.</summary>
 /// <param name="current">The cluster's files, by path.</param>

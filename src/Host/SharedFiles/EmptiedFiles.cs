@@ -1,7 +1,8 @@
 using HaActors.Actors.Common;
 using HaActors.Config;
+using HaActors.Host.Revisions;
 
-namespace HaActors.Host.Revisions;
+namespace HaActors.Host.SharedFiles;
 
 /// <summary>Finds the lists and maps that lose all of their many entries at once, as they do after a failed download.</summary>
 internal static class EmptiedFiles

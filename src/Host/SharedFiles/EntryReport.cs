@@ -1,6 +1,7 @@
 using HaActors.Actors.Common;
+using HaActors.Host.Revisions;
 
-namespace HaActors.Host.Revisions;
+namespace HaActors.Host.SharedFiles;
 
 /// <summary>Describes entries that differ between a file and the cluster's version. Secret keys are only counted.</summary>
 internal sealed class EntryReport(EntryFile local, EntryFile cluster)

@@ -1,7 +1,8 @@
 using System.Text;
 using HaActors.Host.Revisions;
+using HaActors.Host.SharedFiles;
 
-namespace HaActors.Host.Tests.Rollout;
+namespace HaActors.Host.Tests.SharedFiles;
 
 public sealed class PasswordComparisonTests
 {

@@ -2,9 +2,10 @@ using System.Globalization;
 using HaActors.Config;
 using HaActors.Config.Syntax;
 using HaActors.Config.Tls;
+using HaActors.Host.Revisions;
 using HaActors.Net.Files;
 
-namespace HaActors.Host.Revisions;
+namespace HaActors.Host.SharedFiles;
 
 /// <summary>How a file of this machine relates to the copy in a revision.</summary>
 internal enum OriginalState

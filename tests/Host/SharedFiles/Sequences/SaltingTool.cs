@@ -1,6 +1,6 @@
 using static HaActors.Host.Tests.Rollout.RolloutCluster;
 
-namespace HaActors.Host.Tests.Rollout.Sequences;
+namespace HaActors.Host.Tests.SharedFiles.Sequences;
 
 /// <summary>
 /// A tool writes each change of a password file to three nodes, reloads them in any order, and salts only the passwords that it sets.

@@ -1,7 +1,8 @@
 using HaActors.Host.Lifecycle;
+using HaActors.Host.Tests.Rollout;
 using HaActors.Net.Status;
 
-namespace HaActors.Host.Tests.Rollout;
+namespace HaActors.Host.Tests.SharedFiles;
 
 /// <summary>A list that loses all its entries, on a node with and without a revision.</summary>
 public sealed class EmptiedFileTests : IDisposable

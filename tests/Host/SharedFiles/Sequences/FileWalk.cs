@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
 
-namespace HaActors.Host.Tests.Rollout.Sequences;
+namespace HaActors.Host.Tests.SharedFiles.Sequences;
 
 /// <summary>Runs commands on a cluster whose first revision has the clients 1 and 2.</summary>
 internal sealed class FileWalk(AccessUse use, int size = 2) : IDisposable

@@ -1,6 +1,7 @@
 using HaActors.Host.Revisions;
+using HaActors.Host.Tests.Rollout;
 
-namespace HaActors.Host.Tests.Rollout;
+namespace HaActors.Host.Tests.SharedFiles;
 
 /// <summary>A moved mail user stays moved. The nodes share one disk, so h3 is down while the map changes through h1.</summary>
 public sealed class SharedMailMapTests : IDisposable

@@ -1,4 +1,4 @@
-namespace HaActors.Host.Tests.Rollout.Sequences;
+namespace HaActors.Host.Tests.SharedFiles.Sequences;
 
 /// <summary>
 /// The promises for shared files, on generated sequences. <c>HA_FILE_SEEDS</c> sets the number of runs, and <c>HA_TEST_SEED</c> the first

@@ -3,9 +3,10 @@ using HaActors.Config;
 using HaActors.Host.Cli;
 using HaActors.Host.Revisions;
 using HaActors.Host.Rollout;
+using HaActors.Host.Tests.Rollout;
 using HaActors.Tests.Shared;
 
-namespace HaActors.Host.Tests.Rollout;
+namespace HaActors.Host.Tests.SharedFiles;
 
 /// <summary>Files that change after they were applied. The nodes share one disk, so a node that must not see a version is down.</summary>
 public sealed class PublishedFileTests : IDisposable

@@ -1,7 +1,8 @@
 using System.Text;
 using HaActors.Host.Rollout;
+using HaActors.Host.Tests.Rollout;
 
-namespace HaActors.Host.Tests.Rollout;
+namespace HaActors.Host.Tests.SharedFiles;
 
 /// <summary>A shared list with an entry that is not UTF-8.</summary>
 public sealed class SharedEncodingTests : IDisposable

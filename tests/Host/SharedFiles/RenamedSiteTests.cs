@@ -1,8 +1,9 @@
 using HaActors.Config;
 using HaActors.Host.Revisions;
+using HaActors.Host.Tests.Rollout;
 using HaActors.Tests.Shared;
 
-namespace HaActors.Host.Tests.Rollout;
+namespace HaActors.Host.Tests.SharedFiles;
 
 /// <summary>The file of the site old.test gets a certificate for new.test.</summary>
 public sealed class RenamedSiteTests : IDisposable

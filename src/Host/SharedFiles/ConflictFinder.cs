@@ -1,6 +1,7 @@
 using HaActors.Config;
+using HaActors.Host.Revisions;
 
-namespace HaActors.Host.Revisions;
+namespace HaActors.Host.SharedFiles;
 
 /// <summary>
 /// Reads the input of <see cref="EntryComparison"/>, and remembers its results while that input stays the same. Every synchronization and

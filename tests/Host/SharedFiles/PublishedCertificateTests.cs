@@ -2,9 +2,10 @@ using System.Security.Cryptography.X509Certificates;
 using HaActors.Config;
 using HaActors.Host.Revisions;
 using HaActors.Host.Rollout;
+using HaActors.Host.Tests.Rollout;
 using HaActors.Tests.Shared;
 
-namespace HaActors.Host.Tests.Rollout;
+namespace HaActors.Host.Tests.SharedFiles;
 
 /// <summary>Certificates in certbot's layout that change after they were applied.</summary>
 public sealed class PublishedCertificateTests : IDisposable

@@ -1,4 +1,6 @@
-namespace HaActors.Host.Revisions;
+using HaActors.Host.Revisions;
+
+namespace HaActors.Host.SharedFiles;
 
 /// <summary>Decides which of the cluster's changes a file would undo, if it is not based on the current version. Pure.</summary>
 /// <param name="earlier">The node's file before its change. Null if the file is new, or that content is unknown.</param>

@@ -1,4 +1,6 @@
-namespace HaActors.Host.Tests.Rollout.Sequences;
+using HaActors.Host.Tests.Rollout;
+
+namespace HaActors.Host.Tests.SharedFiles.Sequences;
 
 /// <summary>Named sequences of <see cref="FileWalk"/>. "2:7" is user 2 with the seventh hash.</summary>
 [Trait("Tier", "Full")]

@@ -1,6 +1,7 @@
 using System.Text;
+using HaActors.Host.Tests.Rollout;
 
-namespace HaActors.Host.Tests.Rollout;
+namespace HaActors.Host.Tests.SharedFiles;
 
 /// <summary>A map gets a line that cannot match, on a node that reads it from its own path or from a revision.</summary>
 public sealed class MapLineTests : IDisposable

@@ -1,6 +1,7 @@
 using HaActors.Actors.Common;
+using HaActors.Host.Revisions;
 
-namespace HaActors.Host.Revisions;
+namespace HaActors.Host.SharedFiles;
 
 /// <summary>Reads and describes the files that <c>config apply --publish</c> takes whole from this node.</summary>
 internal static class PublishedFiles

@@ -4,13 +4,14 @@ using System.Text.RegularExpressions;
 using HaActors.Config;
 using HaActors.Config.Syntax;
 using HaActors.Config.Tls;
+using HaActors.Host.Revisions;
 using HaActors.Net.Certificates;
 using HaActors.Net.Files;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Native;
 
-namespace HaActors.Host.Revisions;
+namespace HaActors.Host.SharedFiles;
 
 /// <summary>
 /// Copies of the certificates and long lists that a node has read from their own paths and runs with. A start uses a copy where a reload
