@@ -49,6 +49,19 @@ public sealed class HaproxyAccessTests : IDisposable
     }
 
     [Theory]
+    [InlineData("*:80", "0.0.0.0/0 ::/0")]
+    [InlineData("127.0.0.1:80", "")]
+    public void PROXY_port_without_a_guard_admits_every_peer(string bind, string expected)
+    {
+        var text = Proxied.Replace("*:80", bind);
+
+        var frontend = Assert.Single(ImportRun.Of(haproxy: text).AssertValid().Frontends);
+
+        Assert.Equal(expected, string.Join(' ', frontend.ProxySenders ?? []));
+        Assert.Empty(ListBlockers(text));
+    }
+
+    [Theory]
     [InlineData("stats uri /secret")]
     [InlineData("http-request use-service prometheus-exporter if { path /metrics }")]
     public void Port_without_a_login_does_not_become_the_status_pages(string line)

@@ -7,6 +7,11 @@ namespace HaActors.Config.Nodes;
 /// <summary>Reads <c>ha.admin.http</c>.</summary>
 internal static class StatusPageReader
 {
+    // Only pages without a login use hosts, so that key says that they are meant to be open. Release 0.13 accepts both lines.
+    private const string LoginRule = "protect only the REST API, so everyone who reaches the port can read the pages. To close them, add a "
+        + "login with your own password:\n  ha.admin.http.viewers = [\"guest:replace-this\"]\n"
+        + "To keep them open, list a host name by which browsers open them:\n  ha.admin.http.hosts = [\"lb1.example.com\"]";
+
     /// <summary>Returns null if the status pages are off.</summary>
     public static StatusPageSettings? Read(Section section)
     {
@@ -35,6 +40,8 @@ internal static class StatusPageReader
         foreach (var host in hosts.Where(host => host.Text != "*" && !Names.IsHostName(host.Text)))
             section.Reading.Fail(host, "must be a host name without a port, or \"*\"");
         var tokens = ApiTokenReader.Read(section, isListening: bind is { Text.Length: > 0 });
+        if (!tokens.IsEmpty && logins.IsEmpty && viewers.IsEmpty && hosts.IsEmpty && IsExposed(endpoint))
+            section.Reading.FailUndecided($"{section.Path}.tokens", null, LoginRule, bind!.Source);
         var aliases = section.GetList("aliases");
         foreach (var alias in aliases.Where(alias => !alias.Text.StartsWith('/')))
             section.Reading.Fail(alias, "must start with a slash");
@@ -51,6 +58,8 @@ internal static class StatusPageReader
                 Aliases = [.. aliases.Select(alias => alias.Text)],
             };
     }
+
+    private static bool IsExposed(IPEndPoint? endpoint) => endpoint is not null && !IPAddress.IsLoopback(endpoint.Address);
 
     public static bool IsLogin(string text) =>
         text.IndexOf(':') is var colon and > 0 && colon < text.Length - 1 && !text.Any(char.IsControl);

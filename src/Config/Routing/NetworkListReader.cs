@@ -40,7 +40,7 @@ internal static class NetworkListReader
         if (!acceptsProxy && value.Path.StartsWith("ha.frontends.", StringComparison.Ordinal))
             frontend.Reading.Fail(value, "needs accept-proxy = on");
         if (frontend.GetList(Key).IsEmpty)
-            frontend.Reading.Fail(value, "must list an address, a network or a file. To admit every peer, delete the line");
+            frontend.Reading.Fail(value, "must list an address, a network or a file. To admit every peer, write [\"0.0.0.0/0\", \"::/0\"]");
         var senders = ReadList(frontend, Key).Join();
         return acceptsProxy ? senders : null;
     }

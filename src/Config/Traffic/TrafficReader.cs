@@ -121,6 +121,7 @@ internal static class TrafficReader
             Backend = frontend.Http is not null && section.Find("backend") is null ? "" : section.GetText("backend"),
             Http3 = frontend.Http3 && CanServeHttp3(frontend, section),
         };
+        ProxySenderChoice.Require(frontend, section);
         section.RejectUnknownKeys();
         return frontend;
     }

@@ -33,6 +33,23 @@ public sealed class StatusPageReaderTests : IDisposable
         Assert.DoesNotContain(login.Trim(':'), error.ToString());
     }
 
+    [Theory]
+    [InlineData("bind = \"*:8404\"", true)]
+    [InlineData("bind = \"10.77.0.11:8404\", public-metrics = true", true)]
+    [InlineData("bind = \"127.0.0.1:8404\"", false)]
+    [InlineData("bind = \"[::1]:8404\"", false)]
+    [InlineData("bind = \"*:8404\", auth = [\"a:b\"]", false)]
+    [InlineData("bind = \"*:8404\", tokens.ci = null", false)]
+    public void Tokens_beside_open_pages_need_one_of_the_printed_lines(string keys, bool isRefused)
+    {
+        var text = $"{TestConfig.Node}\nha.admin.http {{ tokens.ci {{ secret = aaaaaaaaaaaaaaaaaaaaaaaa, level = user }}, {keys} }}\n";
+
+        var lines = TestConfig.Text(text).Errors.SelectMany(error => error.Rule.Split('\n')).Where(line => line[0] == ' ').ToList();
+
+        Assert.Equal(isRefused ? 2 : 0, lines.Count);
+        Assert.All(lines.DefaultIfEmpty(""), line => Assert.Empty(TestConfig.Text(text + line).Errors));
+    }
+
     private string WithKey(IssuedCertificate files)
     {
         var both = Path.Combine(_ca.Folder, "both.pem");

@@ -27,7 +27,9 @@ public sealed class Http3KeyTests
     [Theory]
     [InlineData($"{First} {{ http3 = on, https = off }}", "needs https = on")]
     [InlineData("ha.frontends.sites-http.http3 = on", "needs mode = http and a certificate")]
-    [InlineData($"{First}.http3 = on, ha.frontend-defaults.accept-proxy = on", "needs accept-proxy = off in frontend sites-https")]
+    [InlineData(
+        $"{First}.http3 = on, ha.frontend-defaults {{ accept-proxy = on, accept-proxy-from = [10.0.0.50] }}",
+        "needs accept-proxy = off in frontend sites-https")]
     [InlineData($"{First}.http3 = on, ha.frontends.sites-https.http3 = off", "is turned off by ha.frontends.sites-https.http3")]
     [InlineData($$"""
         {{First}}.http3 = on

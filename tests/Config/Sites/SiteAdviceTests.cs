@@ -64,8 +64,7 @@ public sealed class SiteAdviceTests
     [InlineData("*:8443", "on", 8443)]
     public void Redirect_leads_to_the_port_that_visitors_can_reach(string bind, string acceptsProxy, int port)
     {
-        var services = TestConfig.ReadValid($"{Site}ha.frontends.sites-https {{ bind = \"{bind}\", accept-proxy = {acceptsProxy} }}")
-            .Services;
+        var services = ReadWithSenders($"bind = \"{bind}\", accept-proxy = {acceptsProxy}");
         Assert.Equal(port, services.Backends.Single(each => each.Name == SiteSettings.RedirectBackend).Http.Route!.HttpsPort);
     }
 
@@ -75,8 +74,7 @@ public sealed class SiteAdviceTests
     [InlineData("[::]:8443", "127.0.0.1:8443", 8443)]
     public void Redirect_keeps_the_port_unless_all_binds_are_loopback_addresses(string first, string second, int port)
     {
-        var services = TestConfig.ReadValid($"{Site}ha.frontends.sites-https {{ bind = [\"{first}\", \"{second}\"], accept-proxy = on }}")
-            .Services;
+        var services = ReadWithSenders($"bind = [\"{first}\", \"{second}\"], accept-proxy = on");
         Assert.Equal(port, services.Backends.Single(each => each.Name == SiteSettings.RedirectBackend).Http.Route!.HttpsPort);
     }
 
@@ -158,4 +156,7 @@ public sealed class SiteAdviceTests
         else
             Assert.Contains(warning, Assert.Single(result.Warnings));
     }
+
+    private static NodeConfiguration ReadWithSenders(string keys) =>
+        TestConfig.ReadValid($"{Site}ha.frontend-defaults.accept-proxy-from = [10.0.0.50]\nha.frontends.sites-https {{ {keys} }}").Services;
 }

@@ -13,6 +13,7 @@ public sealed class FrontendReaderTests
             ha.backends.app.servers.s2 { address = "[2001:db8::2]:8080", send-proxy = v2 }
             ha.backends.shop.servers.s1.address = "10.77.0.12:8081"
             ha.frontends.www { bind = ["*:443", "[::]:443", "[2001:db8::1]:80"], backend = app, accept-proxy = true
+                               accept-proxy-from = [10.0.0.50]
                                defer-accept = true, log = false
                                inspect-timeout = 2s, server-names = ["shop.example.org shop", "*.example.org app"] }
             """);
@@ -26,10 +27,9 @@ public sealed class FrontendReaderTests
     }
 
     [Theory]
-    [InlineData("", null)]
     [InlineData("ha.frontend-defaults.accept-proxy-from = [10.0.0.50, \"2001:db8::/32\"]", "10.0.0.50/32 2001:db8::/32")]
     [InlineData("ha.frontends.a.accept-proxy-from = /dev/null", "")]
-    public void Proxy_senders_apply_to_the_frontends_that_accept_the_header(string line, string? expected)
+    public void Proxy_senders_apply_to_the_frontends_that_accept_the_header(string line, string expected)
     {
         var frontends = TestConfig.ReadValid(TestConfig.Node + TestConfig.App + $$"""
             ha.frontends { a { bind = "*:80", backend = app, accept-proxy = on }, b { bind = "*:81", backend = app } }
@@ -37,6 +37,21 @@ public sealed class FrontendReaderTests
             """).Services.Frontends;
 
         Assert.Equal([expected, null], frontends.Select(each => each.ProxySenders is { } senders ? string.Join(' ', senders) : null));
+    }
+
+    [Theory]
+    [InlineData("bind = \"127.0.0.1:80\"", false)]
+    [InlineData("bind = [\"127.0.0.1:80\", \"[::1]:80\"]", false)]
+    [InlineData("bind = [\"127.0.0.1:80\", \"[::]:81\"]", true)]
+    [InlineData("bind = \"*:80\"", true)]
+    public void Proxy_header_from_other_machines_needs_one_of_the_printed_lines(string bind, bool isRefused)
+    {
+        var text = TestConfig.Node + TestConfig.App + $"ha.frontends.a {{ {bind}, backend = app, accept-proxy = on }}\n";
+
+        var lines = TestConfig.Text(text).Errors.SelectMany(error => error.Rule.Split('\n')).Where(line => line[0] == ' ').ToList();
+
+        Assert.Equal(isRefused ? 2 : 0, lines.Count);
+        Assert.All(lines, line => Assert.NotNull(TestConfig.ReadValid(text + line).Services.Frontends[0].ProxySenders));
     }
 
     [Theory]

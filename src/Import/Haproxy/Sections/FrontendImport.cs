@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using HaActors.Import.Haproxy.Acls;
 using HaActors.Import.Haproxy.Rules;
 using HaActors.Import.Haproxy.Syntax;
@@ -92,6 +93,8 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
             !sample.IsEarly && (sample.Word is "ssl_fc" or "ssl_fc_sni" || sample.Word.StartsWith("%[ssl_fc", StringComparison.Ordinal)));
     }
 
+    private static bool IsLoopback(string endpoint) => IPEndPoint.TryParse(endpoint, out var bind) && IPAddress.IsLoopback(bind.Address);
+
     private void WriteFrontend(HoconBlock ha, string name, ImmutableArray<BindImport> binds, BindGroupKey kind, bool sharesRules)
     {
         var endpoints = BindAddresses.WithoutRepetitions([.. binds.SelectMany(bind => bind.Endpoints)]);
@@ -138,6 +141,8 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         var (closedBy, backend) = section.IsHttp ? HttpFrontendImport.Write(block, section, facts, file) : WriteTcp(block, facts);
         if (facts.ProxySenders is [_, ..] senders)
             block.SetList("accept-proxy-from", senders);
+        else if (kind.AcceptProxy && !endpoints.All(IsLoopback))
+            block.SetList("accept-proxy-from", ["0.0.0.0/0", "::/0"]);
         var restricted = binds.Select(bind => bind.ClosedBy).OfType<Statement>().ToList();
         closedBy ??= restricted.FirstOrDefault();
         foreach (var line in restricted.Where(line => line != closedBy))

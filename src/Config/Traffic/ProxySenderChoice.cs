@@ -1,0 +1,25 @@
+using System.Net;
+using HaActors.Net.Model;
+
+namespace HaActors.Config.Traffic;
+
+/// <summary>
+/// Refuses <c>accept-proxy</c> without <c>accept-proxy-from</c> on a port that other machines reach. Any client there could claim an
+/// address that passes <c>allow</c>, limits and bans.
+/// </summary>
+internal static class ProxySenderChoice
+{
+    public static void Require(FrontendSettings frontend, Section section)
+    {
+        if (frontend is not { AcceptProxy: true, ProxySenders: null, Kernel: null }
+            || frontend.Binds.All(bind => IPAddress.IsLoopback(bind.Address)))
+        {
+            return;
+        }
+
+        var key = $"ha.frontends.{frontend.Name}.accept-proxy-from";
+        var rule = "must be given with accept-proxy, because any client could claim another's address. List the proxies in front, as in"
+            + $"\n  {key} = [\"10.0.0.50\"]\nIf only they can reach the port, write\n  {key} = [\"0.0.0.0/0\", \"::/0\"]";
+        section.Reading.FailUndecided(key, null, rule, section.Find("accept-proxy")!.Source);
+    }
+}
