@@ -205,7 +205,8 @@ internal static class NodeActors
 
         yield return new ChildSpec(
                 "bans",
-                settings => BanActor.Props(Replication(settings), services.Bans, services.DataPlane.Guard.Bans, services.BanStore))
+                settings => BanActor.Props(
+                    Replication(settings), services.Bans, services.DataPlane.Guard.Bans, services.BanStore, settings.MasksAddresses))
             .Handles<IBanQuery>()
             .Receives<ClusterSnapshot>()
             .Receives<TrafficMessages.BanClient>()

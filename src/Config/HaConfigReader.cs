@@ -301,6 +301,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         services = SubmissionChecks.Mark(services);
         services = services with { Alerts = AlertReader.Read(ha.GetSection("alerts"), services) };
         var log = LogReader.Read(ha.GetSection("log"));
+        services = services with { MasksAddresses = log.Mask is not null };
         // Both logs share stdout, and a reader of JSON lines cannot parse text between them.
         if (log.Format == ProcessLogFormat.Json && root.Find(["ha", "log", "sessions", "to"]) is ConfigScalar { Text: "stdout" })
         {

@@ -41,6 +41,9 @@ public sealed record NodeConfiguration(
     /// <summary>Bounds on the tables that nodes share.</summary>
     public ReplicationSettings Replication { get; init; } = new();
 
+    /// <summary>True with <c>mask-addresses</c>, so that the process log must not have a client's whole address.</summary>
+    public bool MasksAddresses { get; init; }
+
     /// <summary>Null unless a backend has <c>balance = user</c>.</summary>
     public MailboxSettings? Mailboxes { get; init; }
 

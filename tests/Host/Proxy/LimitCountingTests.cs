@@ -128,6 +128,17 @@ public sealed class LimitCountingTests : SiteProxyTest
         Assert.Equal((source, IPAddress.Parse(client)), (hit.Source, hit.Client));
     }
 
+    [Fact]
+    public async Task Report_of_an_address_is_masked_but_keeps_the_network_for_a_ban()
+    {
+        Configure("\"a.test\" { to = @A, rate-limit = \"1/1h\" }");
+        await SendAsync("/", count: 2);
+
+        var hit = MaskedHits.Apply(Assert.Single(Plane.Limits.TakeHits(9)), new AddressMask(8, 48));
+
+        Assert.Equal(("a client in 127.0.0.0", "127.0.0.1/32"), (hit.Source, $"{hit.Network}"));
+    }
+
     [Theory]
     [InlineData("rate-limit-counts = admitted", "", "needs rate-limit beside it")]
     [InlineData("rate-limit = \"1/1s\", paths.\"/a\".rate-limit-counts = admitted", "", "needs rate-limit beside it")]

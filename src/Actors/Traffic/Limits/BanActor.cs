@@ -23,12 +23,15 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
     private readonly IStateStore<IReadOnlyCollection<Ban>>? _store;
     private bool _isUnsaved;
     private bool _hasDiscarded;
+    private bool _masksAddresses;
 
-    public BanActor(ReplicationContext context, BanRegistry registry, BanTable table, IStateStore<IReadOnlyCollection<Ban>>? store)
+    public BanActor(
+        ReplicationContext context, BanRegistry registry, BanTable table, IStateStore<IReadOnlyCollection<Ban>>? store, bool masksAddresses)
         : base("bans", context)
     {
         (_node, _time, _registry, _table, _store) = (context.Node, context.Time, registry, table, store);
         registry.Capacity = context.Settings.MaxBans;
+        _masksAddresses = masksAddresses;
 
         Receive<TrafficMessages.BanClient>(BanForLimit);
         Receive<ClientMessages.AddBan>(Add);
@@ -48,8 +51,9 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
     /// <param name="registry">Outlives the actor.</param>
     /// <param name="store">Null if bans are not stored.</param>
     public static Props Props(
-        ReplicationContext context, BanRegistry registry, BanTable table, IStateStore<IReadOnlyCollection<Ban>>? store) =>
-        Akka.Actor.Props.Create(() => new BanActor(context, registry, table, store));
+        ReplicationContext context, BanRegistry registry, BanTable table, IStateStore<IReadOnlyCollection<Ban>>? store,
+        bool masksAddresses = false) =>
+        Akka.Actor.Props.Create(() => new BanActor(context, registry, table, store, masksAddresses));
 
     protected override void PreStart() => Timers.StartPeriodicTimer(nameof(ExpireBans), ExpireBans.Instance, ExpiryInterval);
 
@@ -58,6 +62,7 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
     protected override void OnSettingsChanged(SettingsChanged changed)
     {
         _registry.Capacity = changed.Next.Replication.MaxBans;
+        _masksAddresses = changed.Next.MasksAddresses;
         RemoveExpired();
     }
 
@@ -157,7 +162,7 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
             return;
         }
 
-        Log.Info("{0} is banned until {1}: {2}", ban.Network, FormatExpiry(ban), ban.Cause);
+        Log.Info("{0} is banned until {1}: {2}", _masksAddresses ? "A client" : ban.Network, FormatExpiry(ban), ban.Cause);
         var longer = _registry.FindLongest(command.Network, Now) is { } longest && longest.EndUnixMs > ban.EndUnixMs
             ? $"; another ban lasts until {FormatExpiry(longest)}: {longest.Cause}"
             : "";
@@ -181,7 +186,7 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
         var text = _registry.FindLongest(command.Network, Now) is { } other
             ? $"{ban.Network} stays banned until {FormatExpiry(other)} for another reason: {other.Cause}"
             : $"{ban.Network} is no longer banned";
-        Log.Info("{0}", text);
+        Log.Info("{0}", _masksAddresses ? "A ban was lifted" : text);
         AcknowledgeWhenSaved(text);
     }
 
