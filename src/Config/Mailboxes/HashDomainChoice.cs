@@ -10,8 +10,8 @@ internal static class HashDomainChoice
 {
     public const string Path = "ha.mailboxes.hash-domain";
 
-    private const string Choices = $"If Dovecot ignores the domain, as for system users, write\n  {Path} = off\n"
-        + $"If alice@example.com and alice@example.org have two mailboxes, write\n  {Path} = on";
+    private const string Choices = $"Write one of these lines:\n  {Path} = off\n  {Path} = on\nChoose off if Dovecot ignores the domain, "
+        + "as for system users, and on if alice@example.com and alice@example.org have two mailboxes";
 
     public const string Warning = $"{Path}: is missing, so the map matches whole addresses. A new set-up needs this key. Once no node "
         + "runs 0.13, write off if Dovecot ignores the domain, or else on";

@@ -8,9 +8,9 @@ namespace HaActors.Config.Nodes;
 internal static class StatusPageReader
 {
     // Only pages without a login use hosts, so that key says that they are meant to be open. Release 0.13 accepts both lines.
-    private const string LoginRule = "protect only the REST API, so everyone who reaches the port can read the pages. To close them, add a "
-        + "login with your own password:\n  ha.admin.http.viewers = [\"guest:replace-this\"]\n"
-        + "To keep them open, list a host name by which browsers open them:\n  ha.admin.http.hosts = [\"lb1.example.com\"]";
+    private const string LoginRule = "protect only the REST API, so everyone who reaches the port can read the pages. Write one of these "
+        + "lines:\n  ha.admin.http.viewers = [\"guest:replace-this\"]\n  ha.admin.http.hosts = [\"lb1.example.com\"]\n"
+        + "The first closes the pages; use your own password. The second keeps them open, and lists a host name for browsers";
 
     /// <summary>Returns null if the status pages are off.</summary>
     public static StatusPageSettings? Read(Section section)

@@ -18,8 +18,9 @@ internal static class ProxySenderChoice
         }
 
         var key = $"ha.frontends.{frontend.Name}.accept-proxy-from";
-        var rule = "must be given with accept-proxy, because any client could claim another's address. List the proxies in front, as in"
-            + $"\n  {key} = [\"10.0.0.50\"]\nIf only they can reach the port, write\n  {key} = [\"0.0.0.0/0\", \"::/0\"]";
+        var rule = "must be given with accept-proxy, because any client could claim another's address. Write one of these lines:"
+            + $"\n  {key} = [\"10.0.0.50\"]\n  {key} = [\"0.0.0.0/0\", \"::/0\"]"
+            + "\nThe first lists your proxies. Choose the second only if nobody else can reach the port";
         section.Reading.FailUndecided(key, null, rule, section.Find("accept-proxy")!.Source);
     }
 }
