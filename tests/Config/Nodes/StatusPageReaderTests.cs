@@ -13,7 +13,8 @@ public sealed class StatusPageReaderTests : IDisposable
     {
         var pages = TestConfig.ReadValid($$"""
             {{TestConfig.Node}}
-            ha.admin.http { bind = "127.0.0.1:9000", auth = ["admin:p@ss:word"], viewers = ["monitor:x"], certificate = "{{WithKey(_ca.Issue("status.example"))}}" }
+            ha.admin.http { bind = "127.0.0.1:9000", auth = ["admin:p@ss:word"], viewers = ["monitor:x"] }
+            ha.admin.http { certificate = "{{WithKey(_ca.Issue("status.example"))}}" }
             """).Admin.Http!;
 
         Assert.Equal("admin:p@ss:word", Assert.Single(pages.Logins));
