@@ -97,8 +97,8 @@ internal sealed class LoopSite
         }
     }
 
-    /// <summary>Returns guards that another thread may use, for paths below a length.</summary>
-    public SiteGuards CopyGuards(int maxLength) => new(_paths, new PathReadings(), new byte[maxLength]);
+    /// <summary>Returns guards that another thread may use, with its own scratch space.</summary>
+    public SiteGuards CopyGuards(PathReadings readings, byte[] buffer) => new(_paths, readings, buffer);
 
     /// <summary>Returns the first matching pattern with a target, or else the longest matching path.</summary>
     public LoopPath FindTarget(ReadOnlySpan<byte> path, bool withPatterns)

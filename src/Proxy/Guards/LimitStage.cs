@@ -50,7 +50,7 @@ internal sealed class LimitStage() : RequestStage("limits")
 
     private static StageResult Enforce(LimitDecision decision, RequestContext request)
     {
-        if (!decision.Blocks)
+        if (!decision.Blocks || request.Client.Trace is { IsPreview: true })
             return StageResult.Continue;
         var wait = request.OnRefusedByLimit();
         if (decision.RetryAfter > 0)

@@ -13,6 +13,9 @@ namespace HaActors.Proxy.Guards;
 /// <param name="backendStages">The stages that follow the frontend's rules, up to the rules of the backend.</param>
 internal sealed class RequestReplay(EventLoop loop, RuleStage frontendRules, RequestStage[] backendStages)
 {
+    /// <summary>All that a copy passes after the selection of its site.</summary>
+    public RequestStage[] Stages => [frontendRules, .. backendStages];
+
     private RequestContext Copy => field ??= new RequestContext(loop, new RequestHead(new byte[loop.Memory.BufferSize]), pool: null);
 
     /// <summary>Gives a copy the user and the headers that the logins of its original have supplied.</summary>

@@ -40,6 +40,8 @@ internal sealed class ResourceGuards(EventLoop loop, RuleStage rules, RequestRep
             : result;
     }
 
+    public RequestPreview CreatePreview() => new(loop, [.. replay.Stages, this], this);
+
     /// <summary>Finishes the login for which a request has waited.</summary>
     public StageResult Continue(RequestContext request) =>
         request.PendingLogin is null ? _guards.OnRequest(request) : RuleStage.RejectLogin(request);

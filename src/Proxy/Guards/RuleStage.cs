@@ -156,6 +156,8 @@ internal sealed class RuleStage(RuleOwner owner, RequestReplay? replay = null)
     private static StageResult LogIn(CompiledRule rule, RequestContext request, RequestContext input, scoped in MessageView view)
     {
         request.HasLogin = true;
+        if (request.Client.Trace is { IsPreview: true })
+            return HasPassed(request, rule) ? StageResult.Continue : request.Fail(401, "a preview cannot log in");
         request.Logins.Add(rule);
         var login = (CompiledLogin)rule.Compiled;
         var result = request.Client.Trace is null ? login.LogIn(request, input, view) : login.Trace(request);

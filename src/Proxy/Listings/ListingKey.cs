@@ -13,6 +13,6 @@ internal sealed record ListingKey(SiteSettings? Site, StaticFolder Folder, strin
     /// <summary>The written rules of the frontend and of the backend.</summary>
     public (ImmutableArray<HttpRule> Frontend, ImmutableArray<HttpRule> Backend) Rules { get; init; } = ([], []);
 
-    /// <summary>The request's normalized host name if a written rule can refuse requests; otherwise empty.</summary>
-    public string Host { get; init; } = "";
+    /// <summary>Null for the page with all guarded entries.</summary>
+    public ListingSelection? Selection { get; init; }
 }

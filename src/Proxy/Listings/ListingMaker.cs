@@ -14,6 +14,9 @@ namespace HaActors.Proxy.Listings;
 internal sealed record Listing(FoundFile Found, StoredBody? Page, byte[] Hash, long StartedAt)
 {
     public static readonly Listing Unreadable = new(new FoundFile(FileMatch.Unreadable), null, [], 0);
+
+    /// <summary>The entries on the page that only some clients may see.</summary>
+    public GuardedEntry[] Guarded { get; init; } = [];
 }
 
 /// <summary>Reads a folder, and writes its page unless the entries are unchanged. May block. Thread-safe.</summary>
@@ -51,8 +54,11 @@ internal sealed class ListingMaker(IMemoryRoom room, BrokerClient? broker, Func<
             }
 
             using var entries = FolderLister.OpenStream(file, FileAccess.Read);
-            var page = entries.Length <= MaxSmallFolder ? Write(key, site, entries) : WriteLarge(key, site, entries);
-            return new Listing(page is null ? NoRoom : new FoundFile(FileMatch.Listing), page, hash, startedAt);
+            var filter = new ListingFilter(site, key);
+            var page = entries.Length <= MaxSmallFolder ? Write(key, filter, entries) : WriteLarge(key, filter, entries);
+            return page is null
+                ? new Listing(NoRoom, null, hash, startedAt)
+                : new Listing(new FoundFile(FileMatch.Listing), page, hash, startedAt) { Guarded = [.. filter.Guarded] };
         }
         catch (Exception)
         {
@@ -78,20 +84,20 @@ internal sealed class ListingMaker(IMemoryRoom room, BrokerClient? broker, Func<
         return new FoundFile(FileMatch.Listing, new SafeFileHandle(descriptor, ownsHandle: true));
     }
 
-    private StoredBody? WriteLarge(ListingKey key, LoopSite? site, Stream entries)
+    private StoredBody? WriteLarge(ListingKey key, ListingFilter filter, Stream entries)
     {
         lock (_largePage)
-            return Write(key, site, entries);
+            return Write(key, filter, entries);
     }
 
     /// <summary>Returns null if there is no room.</summary>
-    private StoredBody? Write(ListingKey key, LoopSite? site, Stream entries)
+    private StoredBody? Write(ListingKey key, ListingFilter filter, Stream entries)
     {
         var page = new StoredBody(room, expectedLength: 0);
         try
         {
             var all = FolderEntries.Read(entries, hasVerdicts: key.Folder.ApplicationRoot.Length > 0);
-            foreach (var part in ListingPage.Write(key.Url, all, ListingFilter.Create(site, key)))
+            foreach (var part in ListingPage.Write(key.Url, all, filter))
             {
                 if (!page.TryAppend(Encoding.UTF8.GetBytes(part)) || !fits(key, page))
                     return null;

@@ -61,9 +61,9 @@ internal static class ListingPage
 
     /// <summary>Returns the page in parts.</summary>
     /// <param name="url">See <see cref="ListingKey.Url"/>.</param>
-    public static IEnumerable<string> Write(string url, IEnumerable<FolderEntry> entries, ListingFilter? filter)
+    public static IEnumerable<string> Write(string url, IEnumerable<FolderEntry> entries, ListingFilter filter)
     {
-        using var shown = entries.Select(entry => new Row(entry, LinkTo(entry))).Where(row => filter?.Shows(row.Entry, row.Link) != false)
+        using var shown = entries.Select(entry => new Row(entry, LinkTo(entry))).Where(row => filter.Shows(row.Entry, row.Link))
             .GetEnumerator();
         var first = new Queue<Row>();
         while (first.Count <= MaxTableRows && shown.MoveNext())

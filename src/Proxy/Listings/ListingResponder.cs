@@ -6,18 +6,18 @@ using HaActors.Proxy.Content;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Folders;
 using HaActors.Proxy.Pipeline;
-using HaActors.Proxy.Rules;
 
 namespace HaActors.Proxy.Listings;
 
 /// <summary>Responds with the listing of a folder whose guards the request has passed. Used only on the loop's thread.</summary>
-internal sealed class ListingResponder(EventLoop loop)
+internal sealed class ListingResponder(EventLoop loop, EntryTest isRefused)
 {
     // The wait's own timer resumes the request first.
     private static readonly TimeSpan Timeout = 2 * ListingWait.Timeout;
 
     private readonly ContentResponder _content = new(loop);
     private readonly FileResponder _files = new(loop);
+    private readonly ListingChecks _checks = new(loop);
 
     private ListingStore Store => loop.Layers.Get<ListingStore>();
 
@@ -33,27 +33,22 @@ internal sealed class ListingResponder(EventLoop loop)
         var key = new ListingKey(request.Site?.Settings, folder.Lookup.Folder, folder.Lookup.Relative!, url, own)
         {
             Rules = (request.Http.WrittenRules, request.BackendRules.WrittenRules),
-            Host = ReadHost(request),
         };
-        var wait = new ListingWait(loop, request, Store, key);
-        if (wait.Begin() is { } listing)
-            return Respond(request, key, listing);
-        request.ContentSource = wait;
-        return request.Suspend(wait, Timeout);
+        return Find(request, key);
     }
 
     public StageResult Complete(RequestContext request, ListingWait wait)
     {
         request.ContentSource = null;
-        return Respond(request, wait.Key, wait.Result);
+        return Check(request, wait.Key, wait.Result);
     }
 
-    private static string ReadHost(RequestContext request)
+    public StageResult Complete(RequestContext request, ListingCheck check)
     {
-        var traits = request.Http.Rules.Traits | (request.Site?.Traits ?? request.BackendRules!.Rules.Traits);
-        return (traits & RuleTraits.WrittenGuard) != 0 && request.Head.TryGetValue(request.Bytes, "host"u8, out var host)
-            ? Encoding.Latin1.GetString(request.Head.NormalizeHost(host, out var length)[..length])
-            : "";
+        request.ContentSource = null;
+        return check.Selection is { } selection
+            ? Find(request, check.Key with { Selection = selection })
+            : Respond(request, check.Key, check.Listing);
     }
 
     /// <summary>True if a rewrite has led to a folder whose own entry has <c>listing = off</c>.</summary>
@@ -65,6 +60,28 @@ internal sealed class ListingResponder(EventLoop loop)
         RefusalKind.Listing,
         $"The folder {Path.Join(key.Folder.Root, key.Relative)} hangs or cannot be read, or too many other listings wait. "
         + "Check its disk or mount. The status names the folders that hang.");
+
+    private StageResult Find(RequestContext request, ListingKey key)
+    {
+        var wait = new ListingWait(loop, request, Store, key);
+        if (wait.Begin() is { } listing)
+            return Check(request, key, listing);
+        request.ContentSource = wait;
+        return request.Suspend(wait, Timeout);
+    }
+
+    private StageResult Check(RequestContext request, ListingKey key, Listing listing)
+    {
+        if (listing.Guarded.Length == 0)
+            return Respond(request, key, listing);
+        request.IsPrivate = true;
+        var check = new ListingCheck(request, isRefused, key, listing);
+        if (check.TakeTurn())
+            return Complete(request, check);
+        _checks.Add(check);
+        request.ContentSource = check;
+        return request.Suspend(check, Timeout);
+    }
 
     private StageResult Respond(RequestContext request, ListingKey key, Listing listing)
     {

@@ -8,7 +8,8 @@ namespace HaActors.Proxy.Listings;
 
 /// <summary>
 /// Shares the pages of listings between requests, and bounds their memory. The folder is read again after a second, because a file's new
-/// size does not change the folder's time. While its entries are unchanged, all clients get the same page. Thread-safe.
+/// size does not change the folder's time. While its entries are unchanged, all clients with one key get the same page.
+/// Thread-safe.
 /// </summary>
 internal sealed class ListingStore
 {

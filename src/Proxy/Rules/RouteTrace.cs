@@ -9,7 +9,14 @@ internal sealed class RouteTrace
 
     public List<(string Step, string Text)> Steps { get; } = [];
 
-    public void Add(string step, string text) => Steps.Add((step, text));
+    /// <summary>True if only the result counts, as for the entries of a listing. The request is then within all rates and limits.</summary>
+    public bool IsPreview { get; init; }
+
+    public void Add(string step, string text)
+    {
+        if (!IsPreview)
+            Steps.Add((step, text));
+    }
 
     public void AddRule(HttpRule rule, bool hasBackend) => Add("rule", rule.Description + rule.Action switch
     {
@@ -19,7 +26,12 @@ internal sealed class RouteTrace
     });
 
     /// <summary>Counts the request in place of a table.</summary>
-    public void Count(object table) => _counts[table] = CountIn(table) + 1;
+    public void Count(object table)
+    {
+        if (!IsPreview)
+            _counts[table] = CountIn(table) + 1;
+    }
 
-    public int CountIn(object table) => _counts.GetValueOrDefault(table);
+    /// <summary>Returns what to add to the count in a table. For a preview, the sum is below every limit.</summary>
+    public int CountIn(object table) => IsPreview ? int.MinValue : _counts.GetValueOrDefault(table);
 }

@@ -21,7 +21,7 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Resou
     private static readonly TimeSpan Timeout = 2 * DiskQueue.Deadline;
 
     private readonly FileResponder _responder = new(loop);
-    private readonly ListingResponder _listings = new(loop);
+    private readonly ListingResponder _listings = new(loop, guards.CreatePreview().IsRefused);
     private readonly BatchPool<LookupBatch>? _batches = loader.AddBatchesTo(loop);
 
     public override StageResult OnRequest(RequestContext request)
@@ -32,6 +32,8 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Resou
             return Complete(request, fetch);
         if (request.ContentSource is ListingWait wait)
             return _listings.Complete(request, wait);
+        if (request.ContentSource is ListingCheck check)
+            return _listings.Complete(request, check);
         // A request that has waited for the login of its file finishes that, and then looks the file up again.
         var result = guards.Continue(request);
         if (result != StageResult.Continue)

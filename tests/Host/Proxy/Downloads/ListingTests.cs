@@ -83,13 +83,17 @@ public sealed partial class ListingTests : DownloadTest
     [InlineData("paths.\"/d/x\".password-file = \"@USERS\"", "/d/", "../ a.sql a.sql.gz b.html")]
     [InlineData("paths.\"/d/X\".allow = \"192.0.2.1\"", "/d/", "../ a.sql a.sql.gz b.html")]
     [InlineData("paths.\"*.sql\".respond = 404", "/d/", "../ x/ b.html")]
-    [InlineData("clean-urls = on, paths.\"/d/b\".deny = \"192.0.2.1\"", "/d/", "../ x/ a.sql a.sql.gz")]
+    [InlineData("paths.\"/d/X\".allow = \"127.0.0.1\"", "/d/", "../ x/ a.sql a.sql.gz b.html")]
+    [InlineData("clean-urls = on, paths.\"/d/b\".deny = \"127.0.0.1\"", "/d/", "../ x/ a.sql a.sql.gz")]
+    [InlineData("clean-urls = on, paths.\"/d/b\".deny = \"192.0.2.1\"", "/d/", "../ x/ a.sql a.sql.gz b.html")]
+    [InlineData("clean-urls = on, rules = [\"deny if { path /d/b }\"]", "/d/", "../ x/ a.sql a.sql.gz")]
+    [InlineData("rules = [\"deny unless { path-end / .sql.gz }\"]", "/d/", "../ x/ a.sql.gz")]
     [InlineData("paths.\"/d\".password-file = \"@USERS\"", "/d/", "../ x/ a.sql a.sql.gz b.html")]
     [InlineData("password-file = \"@USERS\", paths.\"/d/x\".password-file = \"\"", "/d/", "../ x/ a.sql a.sql.gz b.html")]
     [InlineData("password-file = \"@USERS\", paths.\"~/$\".password-file = \"\"", "/d/", "../ x/")]
     [InlineData("rules = [\"deny if { path-end .sql }\"], paths.\"/d/x\".log = off", "/d/", "../ x/ b.html")]
     [InlineData("rules = [\"set-path /d/\"], paths { \"/d/x\".respond = 404, \"/e/a.sql\".respond = 404 }", "/e/", "../ b.html")]
-    public async Task Entry_with_a_further_access_key_is_omitted(string keys, string target, string expected)
+    public async Task Entry_with_a_further_login_or_a_key_that_refuses_the_client_is_omitted(string keys, string target, string expected)
     {
         Create("d/a.sql", "d/a.sql.gz", "d/b.html", "d/x/a");
         Start(Listed + keys);
@@ -103,7 +107,11 @@ public sealed partial class ListingTests : DownloadTest
     [InlineData("rules = ['allow if { path-end / .iso }', deny]", "x/ b.iso")]
     [InlineData("rules = ['deny if { path-end .sql } or !{ src 127.0.0.1 }']", "x/ b.iso")]
     [InlineData("rules = ['deny if { path-beg /d/x } !{ src 192.0.2.1 }']", "A.SQL b.iso")]
+    [InlineData("rules = ['deny if { path-beg /d/x } !{ src 127.0.0.1 }']", "x/ A.SQL b.iso")]
+    [InlineData("rules = ['set-var name %[path]', 'deny if { var(name) -m end .iso }']", "x/ A.SQL")]
+    [InlineData("rules = ['set-header X-Name %[path]', 'deny if { hdr-end(X-Name) .iso }']", "x/ A.SQL")]
     [InlineData("rules = ['basic-auth @USERS if { path-beg /d/x/ }']", "A.SQL b.iso")]
+    [InlineData("rules = ['basic-auth @USERS if { path-beg /d/x/ } !{ src 127.0.0.1 }']", "x/ A.SQL b.iso")]
     [InlineData("backend.rules = ['return 404 if { path-reg [.]iso$ }']", "x/ A.SQL")]
     [InlineData("paths.'/d/x'.rules = ['deny unless { src 192.0.2.1 }']", "A.SQL b.iso")]
     [InlineData("paths.'*.iso'.rules = [deny]", "x/ A.SQL")]
@@ -112,7 +120,7 @@ public sealed partial class ListingTests : DownloadTest
     [InlineData("rules = ['deny if { path-end .iso } { hdr-sub(User-Agent) bot }']", "x/ A.SQL b.iso")]
     [InlineData("rules = ['allow if { path-beg /d/ }', 'deny if { path-end .iso }']", "x/ A.SQL b.iso")]
     [InlineData("paths.'/d/x'.rules = ['track-src all 1s active', 'deny 503 if { src-conns(all) gt 4 }']", "x/ A.SQL b.iso")]
-    public async Task Listing_has_the_entries_that_written_rules_let_an_unknown_client_get(string keys, string expected)
+    public async Task Listing_has_the_entries_that_written_rules_let_its_client_get(string keys, string expected)
     {
         Create("d/A.SQL", "d/b.iso", "d/x/a");
         Start(Listed + keys.Replace('\'', '"'));
@@ -122,19 +130,6 @@ public sealed partial class ListingTests : DownloadTest
         Assert.Equal($"../ {expected}", string.Join(' ', listed));
         foreach (var link in listed[1..])
             Assert.Equal(200, (await GetAsync($"a.test/d/{link}", Alice)).Status);
-    }
-
-    [Theory]
-    [InlineData("!{ hdr(User-Agent) -m found }", "a.sql b.iso")]
-    [InlineData("!{ hdr-reg(User-Agent) . }", "a.sql b.iso")]
-    [InlineData("!{ hdr(User-Agent) partner }", "a.sql")]
-    [InlineData("!{ hdr(X-Token) -m found }", "a.sql")]
-    public async Task Unknown_client_sends_a_user_agent_and_no_token(string condition, string expected)
-    {
-        Create("a.sql", "b.iso");
-        Start(Listed + $"rules = [\"deny if {{ path-end .iso }} {condition}\"]");
-
-        Assert.Equal(expected, string.Join(' ', await ListAsync("/")));
     }
 
     [Fact]
