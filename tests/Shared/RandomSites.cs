@@ -32,11 +32,17 @@ internal static class RandomSites
             ha.frontends.sites-http { rules = [{{frontendRule}}], response-rules = ["set-header X-Frontend {{revision}}"] }
             """;
 
-        string Site() =>
-            $"{{\n{Pick(Targets)}\n{Pick(SiteGuards)}\nheaders.X-Site = {revision}\npaths {{\n{Path("/admin")}\n{Path("/api")}\n}}\n}}";
+        string Site()
+        {
+            var guard = Pick(SiteGuards);
+            // Only a password can be lifted.
+            var guards = guard.StartsWith("password-file", StringComparison.Ordinal) ? Guards : SiteGuards;
+            var paths = $"{Path("/admin", guards)}\n{Path("/api", guards)}";
+            return $"{{\n{Pick(Targets)}\n{guard}\nheaders.X-Site = {revision}\npaths {{\n{paths}\n}}\n}}";
+        }
 
-        string Path(string prefix) =>
-            Pick(["", $"\"{prefix}\" {{ {Pick(Guards)} }}", $"\"{prefix}\" {{ {Pick(Targets)}, strip-prefix = on\n{Pick(Guards)} }}"]);
+        string Path(string prefix, string[] guards) =>
+            Pick(["", $"\"{prefix}\" {{ {Pick(guards)} }}", $"\"{prefix}\" {{ {Pick(Targets)}, strip-prefix = on\n{Pick(guards)} }}"]);
 
         string Pick(string[] choices) => choices[random.Next(choices.Length)];
     }

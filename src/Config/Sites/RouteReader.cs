@@ -78,6 +78,9 @@ internal sealed partial class RouteReader(
 
     public static bool HasTarget(ConfigObject block) => Targets.Any(key => block.Find(key.Name) is not null);
 
+    /// <summary>Returns the value of the nearest level that has the key, or the default.</summary>
+    public ConfigValue? FindEffective(string key) => section.Find(key);
+
     public RouteReader CreateChild(PathKey key, ConfigObject keys) => new(host, key, keys, section.DefaultsFor(keys), cookies, this);
 
     /// <param name="before">This route, or the result of the entries that apply before this one.</param>

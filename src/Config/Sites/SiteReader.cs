@@ -120,6 +120,7 @@ internal static class SiteReader
             site.Reading.Fail(site.Path, null, "needs to = [\"HOST:PORT\"], root = \"/FOLDER\", redirect or respond", site.Source);
         var patterns = entries.Where(entry => entry.Key.Pattern is not null).Select(entry => Create(entry.Key, entry.Block)).ToList();
         GuardExemptions.Resolve(patterns, site.Reading);
+        GuardExemptions.RefuseUseless([.. patterns, .. prefixes], site.Reading);
         return [.. patterns, .. BackendMerger.Run(patterns, prefixes, site.Reading), .. prefixes];
 
         RouteReader Create(PathKey key, ConfigObject block) => prefixes.First(other => other.Path.Encloses(key)).CreateChild(key, block);

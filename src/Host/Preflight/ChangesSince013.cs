@@ -1,5 +1,6 @@
 using HaActors.Config;
 using HaActors.Net.Common;
+using HaActors.Net.Model;
 
 namespace HaActors.Host.Preflight;
 
@@ -9,6 +10,11 @@ internal sealed class ChangesSince013(ConfigResult read) : ReleaseChanges(read)
     protected override Change[] ListChanges() =>
     [
         .. ListClosedFolders(),
+        new(Sites(site => site.Paths.SkipLast(1).Any(IsGuarded)
+                && site.Paths.Any(path => path.ServerGroup is not null || path.RunsScripts == true)),
+            "a path's guard now also covers its name with an extension, such as /users.json. Exempt a server's public file of such a name"),
+        new(Backends(backend => backend.Http.Cache is not null),
+            "the cache now treats headers such as Remote-User and X-Tenant-Id as credentials. List harmless ones in cache.ignore-headers"),
     ];
 
     private IEnumerable<Change> ListClosedFolders() =>
@@ -19,4 +25,6 @@ internal sealed class ChangesSince013(ConfigResult read) : ReleaseChanges(read)
             [each.Folder.Subject],
             "more of .htaccess now applies, such as addresses, paths and turning PHP off. Review the files of these folders: "
                 + PrintableText.From(FolderCheck.Join(folders, max: 100)));
+
+    private static bool IsGuarded(SitePath path) => path.HasRateLimit || (path.Guards & ~GuardKinds.Response) != GuardKinds.None;
 }

@@ -84,6 +84,18 @@ internal sealed class PathMatches
         return false;
     }
 
+    /// <summary>True if an <c>allow</c> that applies excludes any client.</summary>
+    public bool ExcludesClients()
+    {
+        foreach (var (path, kind) in _guards)
+        {
+            if (kind == GuardKinds.Allow && path.Backend.Http is not { ExcludesClients: false })
+                return true;
+        }
+
+        return false;
+    }
+
     /// <summary>Notes a guard that need not run by itself, because it is among the rules that the request passes.</summary>
     public void AddGuardInRules(LoopPath path, GuardKinds kind) => _guardsInRules.Add((path, kind));
 

@@ -11,6 +11,9 @@ namespace HaActors.Proxy.Frontends;
 /// <param name="UsesTls">Whether the client's URL has the scheme https.</param>
 internal readonly record struct Visitor(SocketName Address, bool UsesTls)
 {
+    /// <summary>True if the proxy has sent X-Forwarded-For.</summary>
+    public bool NamesClient { get; init; }
+
     /// <summary>Returns null unless the connection is from a trusted proxy.</summary>
     /// <param name="isTls">True if the connection uses TLS.</param>
     public static Visitor? Read(ClientGuard guard, in SocketName peer, bool isTls, RequestHead head, ReadOnlySpan<byte> bytes)
@@ -23,7 +26,8 @@ internal readonly record struct Visitor(SocketName Address, bool UsesTls)
             isTls = Ascii.EqualsIgnoreCase(scheme, "https"u8) || Ascii.EqualsIgnoreCase(scheme, "wss"u8);
         }
 
-        return new Visitor(FindAddress(guard, peer, head, bytes), isTls);
+        var namesClient = head.TryGetValue(bytes, "x-forwarded-for"u8, out _);
+        return new Visitor(FindAddress(guard, peer, head, bytes), isTls) { NamesClient = namesClient };
     }
 
     /// <summary>

@@ -6,14 +6,14 @@ using HaActors.Proxy.Rules;
 
 namespace HaActors.Proxy.Guards;
 
-/// <summary>Keeps the files behind a login out of shared caches, such as a CDN. Their lifetime in a browser stays.</summary>
+/// <summary>Keeps the files behind a login or <c>allow</c> out of shared caches, such as a CDN. Their lifetime in a browser stays.</summary>
 internal sealed class PrivateFileStage(EventLoop loop) : RequestStage("private-files")
 {
     private byte[] Buffer => field ??= new byte[loop.Memory.BufferSize];
 
     public override void OnResponse(RequestContext request, ref ResponseEditor response)
     {
-        if (!(request.HasLogin || request.IsPrivate) || !(request.ServesFile || request.Redirect is not null))
+        if (!(request.ServesFile || request.Redirect is not null) || !(request.HasLogin || request.IsPrivate || IsAllowedByProxy(request)))
             return;
         var changes = response.Changes ??= request.BeginResponseChanges();
         var view = new MessageView(response.Bytes, response.Head, null, response.Head.Status, request.Client, changes);
@@ -38,6 +38,11 @@ internal sealed class PrivateFileStage(EventLoop loop) : RequestStage("private-f
         if (line.Overflowed || !changes.Headers.TryAppend(line.Written))
             changes.Headers.TryAppend("Cache-Control: private\r\n"u8);
     }
+
+    // A proxy that names no client has been admitted itself, with all its visitors.
+    private static bool IsAllowedByProxy(RequestContext request) =>
+        request.Client.Visitor is { NamesClient: true }
+        && (request.Paths.Selected is null ? request.BackendRules is { ExcludesClients: true } : request.Paths.ExcludesClients());
 
     private static bool IsAboutSharing(ReadOnlySpan<byte> directive)
     {

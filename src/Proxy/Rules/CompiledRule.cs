@@ -16,7 +16,7 @@ internal sealed class CompiledRule
         if (rule.When is { } when)
         {
             When = decidesAccess
-                ? GuardCondition.Compile(when, environment, isException: Action.Has(ActionTraits.Exempts))
+                ? GuardCondition.Compile(when, environment, Action.Has(ActionTraits.Exempts), isLimit: Action.Counter is not null)
                 : CompiledCondition.Compile(when, environment);
             if (Action.Has(ActionTraits.SetsVariable | ActionTraits.SelectsBackend) && GuardCondition.ReadsPath(when))
                 _indirectGuard = new IndirectGuard(when, When, environment);

@@ -96,6 +96,9 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
     /// <summary>True if the site or path admits only some networks.</summary>
     public bool HasAllowList { get; } = settings is HttpPoolSettings { Route.Allowed: not null };
 
+    /// <summary>True if its <c>allow</c> excludes any client.</summary>
+    public bool ExcludesClients { get; } = settings is HttpPoolSettings { Route.Allowed.HasAll: false };
+
     public bool HasCache { get; } = settings is HttpPoolSettings { Cache: not null };
 
     public ErrorResponses Errors { get; } = new(settings.ErrorFiles);

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using HaActors.Actors.Traffic.Backends;
+using HaActors.Config;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Proxy;
@@ -33,6 +34,9 @@ public abstract class SiteProxyTest(SessionLog? log = null) : IAsyncLifetime
 
     private protected IPEndPoint TlsEndpoint { get; } = TestPorts.NextEndpoint();
 
+    /// <summary>True to accept what a node keeps running after an upgrade, such as an empty guard that lifts nothing.</summary>
+    private protected bool KeepsUndecided { get; set; }
+
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     public async ValueTask DisposeAsync()
@@ -56,7 +60,9 @@ public abstract class SiteProxyTest(SessionLog? log = null) : IAsyncLifetime
             server, HealthState.Up, IPAddress.Loopback, server.Disabled ? AdminState.Maint : AdminState.Ready, server.Weight)),
         IPAddress.Loopback);
 
-    private protected NodeConfiguration Read(string sites, string more = "") => TestConfig.ReadValid(TextOf(sites, more)).Services;
+    private protected NodeConfiguration Read(string sites, string more = "") => KeepsUndecided
+        ? new HaConfigReader(TestConfig.Machine, "h1").WithUndecided().ReadText(TextOf(sites, more)).Settings!.Services
+        : TestConfig.ReadValid(TextOf(sites, more)).Services;
 
     private protected string TextOf(string sites, string more = "")
     {

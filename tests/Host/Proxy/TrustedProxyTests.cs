@@ -110,4 +110,21 @@ public sealed class TrustedProxyTests : SiteProxyTest
 
         Assert.Equal((a, b), (await StatusAsync("a.test/", headers), await StatusAsync("b.test/", headers)));
     }
+
+    [Theory]
+    [InlineData("allow = 192.0.2.0/24", "192.0.2.7", "private, max-age=60")]
+    [InlineData("paths.\"/a\".allow = 192.0.2.0/24", "192.0.2.7", "private, max-age=60")]
+    [InlineData("allow = 192.0.2.0/24, paths.\"/b\".log = off", "192.0.2.7", "private, max-age=60")]
+    [InlineData("allow = 192.0.2.0/24, paths.\"/a\".allow = []", "192.0.2.7", "public, max-age=60")]
+    [InlineData("allow = [\"0.0.0.0/0\", \"::/0\"]", "192.0.2.7", "public, max-age=60")]
+    [InlineData("allow = 127.0.0.1", "", "public, max-age=60")]
+    public async Task File_is_private_if_allow_has_judged_the_client_that_a_proxy_named(string keys, string client, string expected)
+    {
+        Files.Write("www/a/file.txt", "text");
+        Configure($"\"a.test\" {{ root = \"{Files.Folder}/www\", headers.Cache-Control = \"public, max-age=60\", {keys} }}", Trust);
+
+        var reply = await GetAsync("a.test/a/file.txt", client.Length == 0 ? "" : $"X-Forwarded-For: {client}");
+
+        Assert.Equal(("text", expected), (reply.Body, reply["Cache-Control"]));
+    }
 }

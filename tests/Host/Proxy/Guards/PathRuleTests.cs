@@ -16,6 +16,7 @@ public sealed class PathRuleTests : SiteProxyTest
     public async Task Random_sites_follow_the_model(int seed)
     {
         var random = new Random(seed);
+        KeepsUndecided = true;
         List<PathModel> sites = [.. Enumerable.Range(0, 40).Select(_ => new PathModel(random))];
         var text = string.Concat(sites.Select((site, i) => $"\"s{i}.test\" {site}\n"));
         Configure(text);
@@ -74,7 +75,7 @@ public sealed class PathRuleTests : SiteProxyTest
     {
         var patterns = Enumerable.Range(0, 9).Select(i => $"\"*.c{i}\".timeout = 5m, \"*.z{i}\" {{ compress = on, allow = [] }}\n");
 
-        var site = Read($"\"a.test\" {{ to = @A, paths {{ \"/b\".to = @B\n{string.Concat(patterns)} }} }}").Sites.Single();
+        var site = Read($"\"a.test\" {{ to = @A, {Closed}, paths {{ \"/b\".to = @B\n{string.Concat(patterns)} }} }}").Sites.Single();
 
         Assert.Single(site.Paths, path => path.Role == PathRole.Merged);
     }

@@ -1,0 +1,34 @@
+using HaActors.Tests.Shared;
+
+namespace HaActors.Config.Tests.Sites;
+
+public sealed class EmptySiteKeyTests
+{
+    private const string Office = "allow = 10.0.0.0/8", Login = "forward-auth = \"http://10.0.0.5:9091/\"";
+
+    [Theory]
+    [InlineData("paths.\"/a\".allow = []", "allow")]
+    [InlineData("paths.\"/a\".deny = []", "deny")]
+    [InlineData($"{Office}, paths.\"/a\".password-file = \"\"", "password-file")]
+    [InlineData($"{Office}, paths {{ \"/a\".allow = [], \"/a/b\".allow = [] }}", "/a/b.allow")]
+    [InlineData($"paths {{ \"/a\".{Office}, \"*.css\".allow = [] }}", "allow")]
+    [InlineData($"paths {{ \"/a\".{Office}, \"/a-b.css\".allow = [] }}", "allow")]
+    public void Empty_key_that_lifts_nothing_is_undecided(string keys, string key) => AssertUndecided(keys, key);
+
+    [Theory]
+    [InlineData($"{Login}, paths.\"/a\".forward-auth = \"\"")]
+    [InlineData($"{Office}, paths {{ \"/a\".log = off, \"/a/b\".allow = [], \"*.css\".allow = [] }}")]
+    [InlineData($"paths {{ \"/a\".{Office}, \"/a/b\".allow = [], \"/a.css\".allow = [] }}")]
+    [InlineData($"paths {{ \"/*/a/b\".allow = [], \"/*/a\".{Office} }}")]
+    [InlineData("deny = 10.0.0.0/8, deny = ${?HA_UNSET}")]
+    [InlineData("allow = [10.0.0.0/8, ${?HA_UNSET}], health = ${?HA_UNSET}")]
+    public void Exemption_and_harmless_variable_are_accepted(string keys) => TestConfig.ReadValid(Site(keys));
+
+    private static string Site(string keys) => $"ha.sites.\":80\" {{ to = \"10.0.0.21:8080\", {keys} }}\n";
+
+    private static void AssertUndecided(string keys, string key)
+    {
+        Assert.EndsWith($".{key}", TestConfig.ReadSingleError(Site(keys)).Path);
+        Assert.NotNull(new HaConfigReader(TestConfig.Machine, "h1").WithUndecided().ReadText(Site(keys)).Settings);
+    }
+}
