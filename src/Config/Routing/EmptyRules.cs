@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using HaActors.Config.Sites;
 using HaActors.Config.Syntax;
 using HaActors.Net.Model;
 using HaActors.Proxy.Actions;
@@ -100,6 +101,12 @@ internal sealed partial class EmptyRules(ConfigObject real, ConfigObject marked)
         {
             var tests = named.SelectMany(key => ListLines(key.Path, key.Value)).Select(line => Inspect(RuleTokenizer.Scan(line.Text)));
             _acls[named.Key] = new HttpCondition.Any([.. tests]);
+        }
+
+        foreach (var (path, value) in keys)
+        {
+            if (EmptySiteKeys.FindLost(path, value, real, IsMark) is { } lost)
+                yield return CreateError(value.Path, Mark().Match(lost.Text).Groups[1].Value, "a value", lost.Source);
         }
 
         foreach (var (path, value) in keys.Where(key => ConfigSchema.IsRuleList(key.Path[^1])))

@@ -82,4 +82,7 @@ public enum KeyTraits
 
     /// <summary>It selects a file for a client, so an internal path has no use for it.</summary>
     SelectsFile = 8,
+
+    /// <summary>It is no access key, but clients could do more without it, so no empty variable may remove it.</summary>
+    Restricts = 16,
 }

@@ -25,16 +25,16 @@ public static class SiteKeys
         new("fastcgi", Set, Anywhere, Target, OwnPool) { Target = RouteTarget.Servers },
         new("root", Value, Anywhere, Target) { Target = RouteTarget.Folder },
         new("redirect", Value, Anywhere, Target) { Target = RouteTarget.Redirect },
-        new("respond", Value, Anywhere, Target) { Target = RouteTarget.Response, Guard = GuardKinds.Response },
+        new("respond", Value, Anywhere, Target, Restricts) { Target = RouteTarget.Response, Guard = GuardKinds.Response },
         new("backup", Set, Anywhere, Target),
         new("strip-prefix", Value, KeyPlace.Path, Target),
-        new("internal", Value, KeyPlace.Path, Target),
+        new("internal", Value, KeyPlace.Path, Target, Restricts),
 
         new("deny", Set, Anywhere, AddsUp, Access) { Guard = GuardKinds.Deny },
         new("allow", Set, Anywhere, PerRequest, Access) { Guard = GuardKinds.Allow },
         new("password-file", Value, Anywhere, PerRequest, Access) { Guard = GuardKinds.Password },
         new("forward-auth", Url, Anywhere, PerRequest, Access) { Guard = GuardKinds.Login },
-        new("forward-auth-headers", Set, Anywhere, PerRequest),
+        new("forward-auth-headers", Set, Anywhere, PerRequest, Restricts),
         new("rate-limit", Value, Anywhere, AddsUp, Access),
         new("rate-limit-counts", Value, Anywhere, PerRequest),
         new("rules", List, Anywhere, AddsUp, Access),
@@ -70,7 +70,7 @@ public static class SiteKeys
         new("listing", Value, WithOnlyFolder, PerTarget, Copied | SelectsFile),
         new("php-root", Value, WithPhp, PerTarget),
         new("php-env", Block, WithPhp, PerTarget),
-        new("php-scripts", Set, WithPhp, PerTarget),
+        new("php-scripts", Set, WithPhp, PerTarget, Restricts),
         new("fastcgi-env", Block, WithFastCgi, PerTarget),
     ];
 

@@ -6,7 +6,7 @@ using HaActors.Proxy.Rules;
 
 namespace HaActors.Proxy.Guards;
 
-/// <summary>Keeps the files behind a login or <c>allow</c> out of shared caches, such as a CDN. Their lifetime in a browser stays.</summary>
+/// <summary>Keeps guarded files out of shared caches, such as a CDN. Their lifetime in a browser stays.</summary>
 internal sealed class PrivateFileStage(EventLoop loop) : RequestStage("private-files")
 {
     private byte[] Buffer => field ??= new byte[loop.Memory.BufferSize];

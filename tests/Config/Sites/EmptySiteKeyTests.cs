@@ -16,6 +16,22 @@ public sealed class EmptySiteKeyTests
     public void Empty_key_that_lifts_nothing_is_undecided(string keys, string key) => AssertUndecided(keys, key);
 
     [Theory]
+    [InlineData(Login + ", paths.\"/a\".forward-auth = ${HA_EMPTY}", "forward-auth")]
+    [InlineData("paths.\"/a\".password-file = ${HA_EMPTY}", "password-file")]
+    [InlineData("rate-limit = ${HA_EMPTY}", "rate-limit")]
+    [InlineData("paths.\"/a\".rate-limit = ${?HA_UNSET}", "rate-limit")]
+    [InlineData("deny = [10.0.0.0/8, ${?HA_UNSET}]", "deny")]
+    [InlineData("deny = ${?HA_UNSET}", "deny")]
+    [InlineData("paths.\"/a\".respond = ${?HA_UNSET}", "respond")]
+    [InlineData("paths.\"/a\" { root = /usr, internal = ${?HA_UNSET} }", "internal")]
+    [InlineData(Login + ", forward-auth-headers = [${?HA_UNSET}]", "forward-auth-headers")]
+    public void Guard_that_a_variable_removes_is_undecided(string keys, string key)
+    {
+        Environment.SetEnvironmentVariable("HA_EMPTY", "");
+        AssertUndecided(keys, key);
+    }
+
+    [Theory]
     [InlineData($"{Login}, paths.\"/a\".forward-auth = \"\"")]
     [InlineData($"{Office}, paths {{ \"/a\".log = off, \"/a/b\".allow = [], \"*.css\".allow = [] }}")]
     [InlineData($"paths {{ \"/a\".{Office}, \"/a/b\".allow = [], \"/a.css\".allow = [] }}")]

@@ -1,0 +1,32 @@
+using HaActors.Config.Syntax;
+using HaActors.Net.Model;
+
+namespace HaActors.Config.Sites;
+
+/// <summary>Finds the keys of sites and services that admit more because a variable is empty or unset.</summary>
+internal static class EmptySiteKeys
+{
+    /// <summary>Returns the item of a value that a variable has removed, or null if that does no harm.</summary>
+    /// <param name="marked">The value, with a mark in place of each such variable.</param>
+    /// <param name="real">The configuration as it was read.</param>
+    public static ConfigScalar? FindLost(string[] path, ConfigValue marked, ConfigObject real, Predicate<string> isMark)
+    {
+        if (FindKey(path) is not { } key || !key.Has(KeyTraits.Access | KeyTraits.Restricts) || ConfigSchema.IsRuleList(key.Name))
+            return null;
+        var lost = SiteEntries.ItemsOf(marked).OfType<ConfigScalar>().FirstOrDefault(item => isMark(item.Text));
+        // A shorter list of allow or php-scripts admits fewer.
+        if (marked is ConfigList && key.Name is not ("allow" or "php-scripts"))
+            return lost;
+        // An earlier value or an inherited guard takes the place of an optional variable, except where the levels add up.
+        var inherits = key.Merge is KeyMerge.PerRequest or KeyMerge.PerTarget || path is not [_, _, _, "paths", ..];
+        var used = inherits ? ConfigDefaults.FindEffective(real, path)?.Value : real.Find(path);
+        return used is null || RouteReader.IsEmpty(used) ? lost : null;
+    }
+
+    private static SiteKey? FindKey(string[] path) => path switch
+    {
+        ["ha", "site-defaults" or "service-defaults", _] or ["ha", "sites" or "services", _, _] => SiteKeys.Find(path[^1]),
+        ["ha", "sites", _, "paths", _, var key] => SiteKeys.Find(key),
+        _ => null,
+    };
+}
