@@ -30,9 +30,10 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - run: ./ha test full
       - name: Promises on new seeds
-        run: HA_TEST_SEED=$((GITHUB_RUN_NUMBER * 1000)) ./ha test Host Proxy --filter 'FileSequence|StatusPromise|CrowdedServer|Starvation|SlowPage|GeneratedList|FolderGuard|ChangingFolder|SlowFolder|OverloadPromise'
+        run: HA_TEST_SEED=$((GITHUB_RUN_NUMBER * 1000)) ./ha test Actors Host Proxy --filter 'PairPromise|FileSequence|StatusPromise|CrowdedServer|Starvation|SlowPage|GeneratedList|FolderGuard|ChangingFolder|SlowFolder|OverloadPromise'
         env:
           HA_FILE_SEEDS: 160
+          HA_PAIR_SEEDS: 1000
           HA_STATUS_SEEDS: 500
           HA_CROWD_SEEDS: 70
           HA_PRIORITY_SEEDS: 500

@@ -149,8 +149,16 @@ internal sealed class IntentCommands(NodeConfiguration settings, ClusterSnapshot
 
         var servers = WithoutFollowers(ServiceMap.Of(settings).SelectAddress(command.Address));
         var state = command.Drain ? AdminState.Drain : AdminState.Ready;
+        var values = AddressValues(command.Address, servers.FindAll(each => StateOf(each) != AdminState.Maint), state).ToList();
+        // The mark has the subject and the earliest stamp of the address's state, so the nodes receive both together.
+        var grace = values[0] with { Key = values[0].Key with { Kind = IntentKey.AddressGrace } };
+        var map = ServiceMap.Of(settings);
+        if (command.HasGrace && servers.Exists(each => map.FindBackend(each.Backend)!.RoleOf(each.Server)?.NeedsWrites == true))
+            values.Add(grace);
+        else if (snapshot.Intent.ValueOf(grace.Key).Length > 0)
+            values.Add(new IntentValue(grace.Key, ""));
         return new IntentCommand(
-            [.. AddressValues(command.Address, servers.FindAll(each => StateOf(each) != AdminState.Maint), state)],
+            [.. values],
             intent => string.Join('\n', Describe(servers, intent).DefaultIfEmpty($"{command.Address}: {state.ToKeyword()}")));
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using HaActors.Actors.Health.Databases;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Net.Health;

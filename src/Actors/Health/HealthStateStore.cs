@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using HaActors.Actors.Health.Databases;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Net.Health;
@@ -29,6 +30,9 @@ public sealed class HealthStateStore
     /// <summary>Raised on the thread that has changed <see cref="StalePrimaries"/>.</summary>
     public event Action? StalePrimariesChanged;
 
+    /// <summary>Raised on the thread that has changed what <see cref="FindFollowedPrimary"/> may return.</summary>
+    internal event Action? PrimaryChanged;
+
     /// <summary>The replaced primaries of all backends, the latest first.</summary>
     public IEnumerable<StalePrimary> StalePrimaries =>
         Primaries.SelectMany(each => each.Value.ListStale(each.Key)).OrderByDescending(each => each.SinceUnixMs);
@@ -53,6 +57,9 @@ public sealed class HealthStateStore
 
     /// <summary>The database primary of each backend, by name.</summary>
     internal ConcurrentDictionary<string, PrimaryChoice> Primaries { get; } = [];
+
+    /// <summary>The recent log positions of each backend, by name. An upgrade does not pass them on.</summary>
+    internal ConcurrentDictionary<string, ReplicationPair> Pairs { get; } = [];
 
     /// <summary>Whether no server has a result yet, as at process start.</summary>
     public bool IsEmpty => _results.IsEmpty;
@@ -96,6 +103,7 @@ public sealed class HealthStateStore
         {
             SetPrimary(gone, PrimaryChoice.None);
             Primaries.TryRemove(gone, out _);
+            Pairs.TryRemove(gone, out _);
         }
     }
 
@@ -125,11 +133,19 @@ public sealed class HealthStateStore
 
     internal void SetPrimary(string backend, PrimaryChoice choice)
     {
-        var before = Primaries.GetValueOrDefault(backend, PrimaryChoice.None);
+        var before = Primaries.GetValueOrDefault(backend);
         Primaries[backend] = choice;
-        if (!before.ListStale(backend).SequenceEqual(choice.ListStale(backend)))
+        if (!(before ?? PrimaryChoice.None).ListStale(backend).SequenceEqual(choice.ListStale(backend)))
             StalePrimariesChanged?.Invoke();
+        if (before is null || Summarize(before) != Summarize(choice))
+            PrimaryChanged?.Invoke();
+
+        static (string?, string?, string?, bool) Summarize(PrimaryChoice of) => (of.Server, of.Latest, of.Contender, of.AwaitsFirstChecks);
     }
+
+    /// <inheritdoc cref="FollowedPrimary.Find"/>
+    internal FollowedPrimary? FindFollowedPrimary(BackendSettings reads) =>
+        _active is { } map ? FollowedPrimary.Find(reads, map, Primaries) : null;
 
     /// <summary>Returns the rise/fall counter to resume from. A transition in progress is counted again from zero.</summary>
     public HealthCounter CounterOf(string backend, ServerSettings server) => Get(backend, server)?.State switch

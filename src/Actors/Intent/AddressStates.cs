@@ -25,11 +25,12 @@ internal sealed class AddressStates(NodeConfiguration settings, OperatorIntent i
 
     /// <summary>Returns the overrides with an entry for each server whose state comes from its address or its node.</summary>
     public OverrideTable ToOverrides() => new(intent.Overrides.Entries.SetItems(
-        from each in FindOverridden().Concat(FindDrainedWithNode())
+        from each in FindOverridden().Concat(FindDrainedWithNode()).Concat(FindDrainedWithGrace())
         let weight = intent.Overrides.WeightOf(each.Backend, each.Server.Name, TrafficOverride.AsConfigured)
         let entry = new TrafficOverride(each.Backend, each.Server.Name, each.By.Value, weight, each.By.Stamp, each.By.Node)
         {
             IsNodeDrain = IsDrainedWithNode(each.Backend, each.Server),
+            HasGrace = each.By.Kind == IntentKey.AddressGrace,
         }
         select KeyValuePair.Create(entry.Key, entry)));
 
@@ -58,6 +59,16 @@ internal sealed class AddressStates(NodeConfiguration settings, OperatorIntent i
         from server in backend.Servers
         where server.Node == node && IsDrainedWithNode(backend.Name, server)
         select (backend.Name, server, drain);
+
+    private IEnumerable<(string Backend, ServerSettings Server, IntentEntry By)> FindDrainedWithGrace() =>
+        from drain in intent.Addresses
+        let grace = Find(drain.Key with { Kind = IntentKey.AddressGrace })
+        where grace?.Stamp >= drain.Stamp
+        from backend in settings.Backends
+        from server in backend.Servers
+        where KeysOf(server).Contains(drain.Key) && StateOf(backend.Name, server) == AdminState.Drain
+        where !(Find(OwnKeyOf(backend.Name, server))?.Stamp > grace.Stamp)
+        select (backend.Name, server, grace);
 
     private IntentEntry? FindDeciding(string backend, ServerSettings server) => OwnStateOf(backend, server) switch
     {

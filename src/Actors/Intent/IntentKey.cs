@@ -23,6 +23,9 @@ public readonly record struct IntentKey(string Kind, string Subject) : IComparab
     /// <summary>See <see cref="AddressStates"/>. Value: ready or drain.</summary>
     public const string AddressState = "address-state";
 
+    /// <summary>Marks the drain of an address, unless that is later, as one that waits. Value: drain.</summary>
+    public const string AddressGrace = "address-grace";
+
     /// <summary>A server added at run time. Value: the text form of a server entry.</summary>
     public const string AddedServer = "server";
 

@@ -104,6 +104,7 @@ public static class HealthMessages
             | MarkIf(Last.Standing == PrimaryStanding.Successor, CheckMarks.Successor)
             | MarkIf(Last.Manager == ManagerOpinion.Confirmed, CheckMarks.Confirmed)
             | MarkIf(Last.Standing == PrimaryStanding.Spare, CheckMarks.Spare)
+            | MarkIf(Last.HasTakenOver, CheckMarks.TakenOver)
             | MarkIf(Last.IsHeldBack, CheckMarks.HeldBack)
             | MarkIf(Last.Late == LateResponse.Passed, CheckMarks.Slow);
 
@@ -138,4 +139,7 @@ public enum CheckMarks
 
     /// <inheritdoc cref="ProbeResult.IsHeldBack"/>
     HeldBack = 32,
+
+    /// <inheritdoc cref="ProbeResult.HasTakenOver"/>
+    TakenOver = 64,
 }

@@ -25,7 +25,11 @@ public static class ServerMessages
     public sealed record SetAddress(string Backend, string Server, ServerEntry? Target) : IIntentQuery;
 
     /// <summary>Drains or undrains an address or a host in all sites and backends. Servers in maintenance stay there.</summary>
-    public sealed record DrainAddress(string Address, bool Drain) : IIntentQuery;
+    public sealed record DrainAddress(string Address, bool Drain) : IIntentQuery
+    {
+        /// <inheritdoc cref="TrafficOverride.HasGrace"/>
+        public bool HasGrace { get; init; }
+    }
 
     /// <summary>Makes a node send the UDP flows of a drained server to other servers.</summary>
     public sealed record MoveUdpFlows(string Backend, string Server) : IClusterMessage;

@@ -71,6 +71,9 @@ public sealed record ServerView(string Name, string Address, HealthState Health,
     /// <inheritdoc cref="PrimaryStanding.Spare"/>
     public bool IsSpareWriter { get; init; }
 
+    /// <inheritdoc cref="PrimaryStanding.Behind"/>
+    public bool IsBehindWriter { get; init; }
+
     /// <summary>One for each reachable node that sees it down.</summary>
     public ImmutableArray<FailedCheck> FailedChecks { get; init; } = [];
 

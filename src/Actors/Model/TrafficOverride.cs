@@ -22,6 +22,10 @@ public sealed record TrafficOverride(string Backend, string Name, string State, 
     [JsonIgnore]
     public bool IsNodeDrain { get; init; }
 
+    /// <summary>True if the server's drain waits for its sessions, so that those of a primary are not closed immediately.</summary>
+    [JsonIgnore]
+    public bool HasGrace { get; init; }
+
     /// <summary>The stamp of the last command for the state, which a new weight leaves unchanged.</summary>
     [JsonIgnore]
     public long StateStamp { get; init; }

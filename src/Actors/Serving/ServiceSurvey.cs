@@ -140,6 +140,7 @@ internal sealed class ServiceSurvey
             Node = _map.FindServer(backend, server.Server)?.Node,
             IsPrimary = server.Marks.HasFlag(CheckMarks.Primary),
             IsSpareWriter = server.Marks.HasFlag(CheckMarks.Spare),
+            IsBehindWriter = server.Last.Standing == PrimaryStanding.Behind,
             FailedChecks = [.. failures],
         };
 

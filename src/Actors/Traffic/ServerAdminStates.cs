@@ -44,6 +44,13 @@ internal sealed class ServerAdminStates
     public long ReadyAtOf(string server) =>
         Overrides.Entries.GetValueOrDefault((_backend, server)) is { State: "ready" } entry ? entry.StateStamp : 0;
 
+    /// <summary>Whether an operator has drained the server or set it to maint. The drain of its node and its agent do not count.</summary>
+    public bool IsWithdrawn(ServerSettings server) => Overrides.StateOf(_backend, server.Name, server.Disabled) != AdminState.Ready
+        && Overrides.Entries.GetValueOrDefault((_backend, server.Name))?.IsNodeDrain != true;
+
+    /// <inheritdoc cref="Model.TrafficOverride.HasGrace"/>
+    public bool HasGrace(string server) => Overrides.Entries.GetValueOrDefault((_backend, server))?.HasGrace == true;
+
     /// <summary>Returns the reason why an agent has marked the server down, or null if none has.</summary>
     public string? AgentDownReason(ServerSettings server)
     {

@@ -90,6 +90,7 @@ internal static partial class ProbeReader
         ["role"] = Databases,
         ["max-lag"] = Databases,
         ["full-warning"] = Databases,
+        ["max-loss"] = [CheckType.Mysql],
         ["on-blocked-writer"] = [CheckType.Mysql],
         ["sentinels"] = [CheckType.Redis],
         ["sentinel-name"] = [CheckType.Redis],

@@ -30,9 +30,12 @@ internal static class RoleReader
             IsSingleWriter = check.Find("role") is ConfigScalar { Text: SingleWriter },
             FallsBackToPrimary = check.Find("role") is ConfigScalar { Text: PreferReplica },
             KeepsBlockedWriter = check.GetChoice("on-blocked-writer", KeepsBlockedWriter),
+            MaxLoss = check.GetDuration("max-loss", RoleSettings.DefaultMaxLoss, TimeSpan.FromHours(1)),
         };
         if (ReferenceConf.IsDefault(check.Find("max-lag")))
             role = role.Required == DatabaseRole.Replica ? role with { IsLagAdvisory = true } : role with { MaxLag = TimeSpan.Zero };
+        if (isDatabase && role.Required != DatabaseRole.Primary && check.FindOwn("max-loss") is { } maxLoss)
+            check.Reading.Fail(maxLoss, "requires role = single-writer or primary, because it applies to the writer of a pair");
         if (!isDatabase || role is { Required: DatabaseRole.Any, MaxLag.Ticks: 0, Manager: null })
             return null;
 

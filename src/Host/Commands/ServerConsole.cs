@@ -85,7 +85,8 @@ internal sealed class ServerConsole(NodeConsole console)
                 return new CommandResult(false, $"-timeout {timeout}: must be a duration with a unit, such as 5m");
 
             var servers = console.Names.SelectAddress(address).Select(each => (each.Backend, each.Server.Name)).ToHashSet();
-            var drained = await console.ApplyChangeAsync(address, new ServerMessages.DrainAddress(address, true));
+            var command = new ServerMessages.DrainAddress(address, true) { HasGrace = wait == "yes" };
+            var drained = await console.ApplyChangeAsync(address, command);
             if (!drained.Ok || wait == "no")
                 return drained;
 

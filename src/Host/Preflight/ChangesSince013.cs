@@ -1,6 +1,7 @@
 using HaActors.Config;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
 
 namespace HaActors.Host.Preflight;
 
@@ -15,6 +16,12 @@ internal sealed class ChangesSince013(ConfigResult read) : ReleaseChanges(read)
             "a path's guard now also covers its name with an extension, such as /users.json. Exempt a server's public file of such a name"),
         new(Backends(backend => backend.Http.Cache is not null),
             "the cache now treats headers such as Remote-User and X-Tenant-Id as credentials. List harmless ones in cache.ignore-headers"),
+        new(
+            Backends(backend => backend.Check?.Probe is MysqlProbeSettings { Role.IsSingleWriter: true } && backend.Servers.Length == 2),
+            "a pair fails over only to a server that lacks at most the last 2 s of writes. Outside Galera, set MASTER_CONNECT_RETRY = 1"),
+        new(
+            Backends(backend => backend.Check?.Probe.Role is { Required: DatabaseRole.Primary, IsSingleWriter: false, Manager: null }),
+            "drain and maint now close the sessions of the primary, except in Galera. server drain --wait gives them 10 s"),
     ];
 
     private IEnumerable<Change> ListClosedFolders() =>

@@ -112,6 +112,9 @@ public enum PrimaryStanding
 
     /// <summary>A writer that gets no clients, but would take over if the chosen one were drained.</summary>
     Spare,
+
+    /// <summary>A writer of a pair that cannot take over, because it lacks the chosen one's writes.</summary>
+    Behind,
 }
 
 /// <summary>What a probe that continued after its timeout has found. It distinguishes a slow server from a frozen one.</summary>
@@ -187,6 +190,9 @@ public readonly record struct ProbeResult(ProbeCode Code, string Detail, TimeSpa
 
     /// <summary>Set for the chosen one of several writers that share their data: the number of proven failovers before it.</summary>
     public long? WriterTerm { get; init; }
+
+    /// <summary>True for the writer of a pair once the node has seen it catch up, and sends it clients.</summary>
+    public bool HasTakenOver { get; init; }
 
     /// <summary>Set if a check with a role has queried a Galera server.</summary>
     public GaleraState? Galera { get; init; }

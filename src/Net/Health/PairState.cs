@@ -1,10 +1,8 @@
-using System.Globalization;
-
 namespace HaActors.Net.Health;
 
 /// <summary>
-/// A writable MySQL or MariaDB server's report on its own replication, as in a pair whose servers replicate from each other. Positions
-/// are written as <c>LOG=OFFSET</c> and separated by spaces, so that equal reports compare equal.
+/// A writable MySQL or MariaDB server's report on its own replication, as in a pair whose servers replicate from each other. Its texts
+/// are <see cref="LogPositions"/>, so that equal reports compare equal.
 /// </summary>
 public sealed record PairState(string ServerId)
 {
@@ -26,16 +24,17 @@ public sealed record PairState(string ServerId)
     /// <summary>How far it has applied the writes of other servers.</summary>
     public string Applied { get; init; } = "";
 
-    /// <summary>Whether it has applied all that another server had <see cref="Written"/>. False if that is unknown.</summary>
-    public bool Covers(string written) => Parse(written).Any(
-        position => position.Offset == 0 || Parse(Applied).Any(own => own.Log == position.Log && own.Offset >= position.Offset));
+    /// <summary>How far it has received them. Empty without a backlog, because a restart may have discarded the relay log.</summary>
+    public string Received { get; init; } = "";
 
-    private static IEnumerable<(string Log, long Offset)> Parse(string positions)
-    {
-        foreach (var position in positions.Split(' '))
-        {
-            if (position.Split('=') is [var log, var text] && long.TryParse(text, CultureInfo.InvariantCulture, out var offset))
-                yield return (log, offset);
-        }
-    }
+    /// <summary>The timestamp before its queries; 0 without positions. It makes each check of a pair count as a new result.</summary>
+    public long SeenAt { get; init; }
+
+    /// <summary>Whether it has applied all that another server had <see cref="Written"/>. False if that is unknown.</summary>
+    public bool Covers(string written) => LogPositions.Reach(Applied, written);
+
+    public bool HasReceived(string written) => Covers(written) || LogPositions.Reach(Received, written);
+
+    /// <summary>False if it hides its channels, and has no GTID of the other server. It may have begun as a copy of that one.</summary>
+    public bool CanCompare(string written) => Sources is not null || LogPositions.Find(Applied, LogPositions.First(written)) is not null;
 }

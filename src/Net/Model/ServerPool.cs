@@ -49,7 +49,7 @@ public sealed record ServerPool : BackendPolicy
     /// <summary>True if TCP sessions may go to a backup before the checks have failed, as those of mail and DNS.</summary>
     public bool HasIndependentSessions { get; init; }
 
-    /// <summary>True while new TCP sessions wait, each for at most <see cref="Checks.RoleSettings.WriterGap"/>.</summary>
+    /// <summary>True between two writers of a database. TCP sessions then wait, even for an empty pool, and reach no server.</summary>
     public bool IsPaused { get; init; }
 
     /// <summary>

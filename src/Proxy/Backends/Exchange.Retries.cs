@@ -7,6 +7,10 @@ namespace HaActors.Proxy.Backends;
 // Performs the retries and the failover that RetryPolicy decides on.
 internal sealed partial class Exchange
 {
+    // A pause ends within a few seconds, unless the node has stopped sending pools.
+    private const long MaxPoolWaitMilliseconds = 10_000;
+    private const long PoolPollMilliseconds = 100;
+
     private List<LoopServer>? _tried;   // the servers that a retry avoids; created for the first retry
     private LoopServer? _reached;       // has begun to work on the request, and does not get it again
     private bool _wasRefused;       // a server has refused a stream of this request
@@ -218,9 +222,21 @@ internal sealed partial class Exchange
         }
     }
 
-    private void RetryAfterPause(LoopServer server)
+    private void AwaitPool()
     {
-        if (server.InPool || Backend!.Settings is not ServerPool { SelectsByRole: true })
+        if (Loop.Now - Search.Assigned >= MaxPoolWaitMilliseconds)
+        {
+            Fail(SessionOutcome.NoServer);
+            return;
+        }
+
+        State = ExchangeState.Pausing;
+        SetTimer(PoolPollMilliseconds);
+    }
+
+    private void RetryAfterPause(LoopServer? server)
+    {
+        if (HasSlot && (server!.InPool || Backend!.Settings is not ServerPool { SelectsByRole: true }))
         {
             Connect(server, SessionOutcome.NoServer);
             return;
@@ -229,7 +245,7 @@ internal sealed partial class Exchange
         // A failed primary may have restarted as a replica during the pause.
         ReleaseSlot();
         Connect(
-            Backend.Slots.TryAcquire(Hash, [], null, out var wanted) ?? Backend.Slots.EnqueueOrAcquire(this, [], wanted),
+            Backend!.Slots.TryAcquire(Hash, [], null, out var wanted) ?? Backend.Slots.EnqueueOrAcquire(this, [], wanted),
             SessionOutcome.NoServer);
     }
 }

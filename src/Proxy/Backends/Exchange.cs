@@ -1,6 +1,5 @@
 using HaActors.Net.Common;
 using HaActors.Net.Model;
-using HaActors.Net.Model.Checks;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.FastCgi;
@@ -250,7 +249,7 @@ internal sealed partial class Exchange(IExchangeClient session, IExchangeOwner o
         if (State == ExchangeState.Queued)
             Fail(SessionOutcome.QueueTimeout);
         else if (State == ExchangeState.Pausing)
-            RetryAfterPause(Server!);
+            RetryAfterPause(Server);
         else if (State == ExchangeState.Holding)
             SelectWithFailover();
         else if (State == ExchangeState.Settling)
@@ -314,8 +313,7 @@ internal sealed partial class Exchange(IExchangeClient session, IExchangeOwner o
 
     private EventLoop Loop { get; } = session.Client.Loop;
 
-    private bool MustAwaitPool => reuse is null && Backend!.Settings is ServerPool { IsPaused: true }
-        && Loop.Now - Search.Assigned < RoleSettings.WriterGap.TotalMilliseconds;
+    private bool MustAwaitPool => reuse is null && Backend!.Settings is ServerPool { IsPaused: true };
 
     // A TLS handshake already shows that the application runs.
     private bool MustSettle =>
@@ -337,21 +335,23 @@ internal sealed partial class Exchange(IExchangeClient session, IExchangeOwner o
             Search.HasSource = false;
         }
 
-        if (server is null)
+        if (State == ExchangeState.Queued)
         {
-            if (State == ExchangeState.Queued)
-                SetTimer((long)Backend!.Settings.Balancing.QueueTimeout.TotalMilliseconds);
-            else
-                Fail(ifNone);
+            SetTimer((long)Backend!.Settings.Balancing.QueueTimeout.TotalMilliseconds);
             return;
         }
 
-        if (Search.Assigned < 0)
+        if (Search.Assigned < 0 && (server is not null || MustAwaitPool))
             Search.Assigned = Loop.Now;
         if (MustAwaitPool)
         {
-            State = ExchangeState.Pausing;
-            SetTimer(RequestFailover.HoldIntervalMilliseconds);
+            AwaitPool();
+            return;
+        }
+
+        if (server is null)
+        {
+            Fail(ifNone);
             return;
         }
 

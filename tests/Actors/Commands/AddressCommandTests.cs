@@ -2,6 +2,8 @@ using HaActors.Actors.Commands;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Tests.Serving;
 using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
+using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Commands;
 
@@ -127,6 +129,25 @@ public sealed class AddressCommandTests
         Run(Commands.DrainAddress(new("10.0.0.21", false)));
 
         Assert.Empty(OrphanedCommands.Find(_settings, _intent));
+    }
+
+    [Fact]
+    public void Only_the_latest_drain_of_a_primary_decides_whether_its_sessions_may_finish()
+    {
+        var check = Samples.Check with { Probe = new MysqlProbeSettings("") { Role = new(DatabaseRole.Primary, default) } };
+        _settings = _settings with { Backends = [.. _settings.Backends.Select(backend => backend with { Check = check })] };
+
+        Run(Commands.DrainAddress(new("10.0.0.21", true) { HasGrace = true }));
+        Assert.True(HasGrace());
+        Run(Commands.SetServer(new("a.test", "10.0.0.21", AdminState.Drain, null)));
+        Assert.False(HasGrace());
+        Run(Commands.DrainAddress(new("10.0.0.21", false)));
+        Run(Commands.DrainAddress(new("10.0.0.21", true) { HasGrace = true }));
+        Assert.True(HasGrace());
+        Run(Commands.DrainAddress(new("10.0.0.21", true)));
+        Assert.False(HasGrace());
+
+        bool HasGrace() => new AddressStates(_settings, _intent).ToOverrides().Entries[("a", SampleSites.First)].HasGrace;
     }
 
     private void Configure(string sites) =>

@@ -1,4 +1,5 @@
 using HaActors.Actors.Health;
+using HaActors.Actors.Health.Databases;
 using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;

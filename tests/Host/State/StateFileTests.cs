@@ -169,7 +169,8 @@ public sealed class StateFileTests : IDisposable
         health.Restore(bar);
 
         await Poll.UntilAsync(() => File.Exists(path));
-        Assert.Equal([bar], new StalePrimaryFormat().Decode(File.ReadAllBytes(path)));
+        var writer = bar with { Server = "", BarredAtUnixMs = null, Baseline = "" };
+        Assert.Equal([writer, bar], new StalePrimaryFormat().Decode(File.ReadAllBytes(path)));
     }
 
     private StateFile<IReadOnlyCollection<Ban>> Open(string name) =>

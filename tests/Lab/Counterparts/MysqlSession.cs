@@ -65,9 +65,9 @@ internal sealed class MysqlSession(string host, string address) : IDisposable
         }
 
         _stream = new NetworkStream(socket, ownsSocket: true);
-        Receive();
-        // CLIENT_LONG_PASSWORD, CLIENT_PROTOCOL_41 and CLIENT_SECURE_CONNECTION; the packet limit; latin1.
-        Send(1, [0x01, 0x82, 0, 0, 0, 0, 0, 1, 8, .. new byte[23], .. "app\0\0"u8]);
+        var method = Receive().AsSpan().IndexOf("MariaDB"u8) >= 0 ? "mysql_native_password\0"u8 : "caching_sha2_password\0"u8;
+        // CLIENT_LONG_PASSWORD, CLIENT_PROTOCOL_41, CLIENT_SECURE_CONNECTION and CLIENT_PLUGIN_AUTH; the packet limit; latin1.
+        Send(1, [0x01, 0x82, 8, 0, 0, 0, 0, 1, 8, .. new byte[23], .. "app\0\0"u8, .. method]);
         if (Receive()[0] != Ok)
             throw new IOException("the login was refused");
         Logins++;

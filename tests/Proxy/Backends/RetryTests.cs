@@ -195,19 +195,24 @@ public sealed class RetryTests
         server.Expect("INSERT");
     }
 
-    [Fact]
+    [Theory]
     [Trait("Tier", "Full")]
-    public void Paused_pool_delays_a_session_but_not_for_ever()
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Paused_pool_holds_a_session_of_any_age_until_it_resumes(bool hasServer)
     {
         using var plane = new ProxyFixture(loops: 1);
         using var writer = plane.Listen();
-        PoolServer successor = new("s2", (IPEndPoint)writer.LocalEndPoint!, 100);
-        plane.Plane.ReplacePool(new ServerPool("app", BalanceAlgorithm.RoundRobin, [successor]) { IsPaused = true });
+        var pool = new ServerPool("app", BalanceAlgorithm.RoundRobin, [new PoolServer("s2", (IPEndPoint)writer.LocalEndPoint!, 100)]);
+        plane.Plane.ReplacePool(pool with { Servers = hasServer ? pool.Servers : [], IsPaused = true });
         using var client = plane.Connect();
+        Assert.False(writer.Poll(RoleSettings.WriterGap + TimeSpan.FromSeconds(0.5), SelectMode.SelectRead));
+
+        plane.Plane.ReplacePool(pool);
 
         using var server = Accept(writer);
-
-        Assert.InRange(Assert.Single(plane.Plane.ListSessions(new(), 1)).Age, RoleSettings.WriterGap, TimeSpan.MaxValue);
+        client.SendText("INSERT");
+        server.Expect("INSERT");
     }
 
     private static ServerPool UnreachablePool(int retries) =>

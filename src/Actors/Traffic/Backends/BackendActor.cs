@@ -33,6 +33,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     private static readonly TimeSpan BackupWait = TimeSpan.FromSeconds(2);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly IActorRef _self = Context.Self;
     private readonly NodeSettings _node;
     private readonly TrafficServices _services;
     private readonly Dictionary<string, HostAddress> _addresses = [];
@@ -106,6 +107,8 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
             Timers.StartSingleTimer(nameof(BackupWait), UpdateNow.Instance, BackupWait);
         if (BackendRoles.MayHavePrimary(_backend))
             Timers.StartSingleTimer(nameof(PeerWaitEnded), new PeerWaitEnded(), BackendRoles.MaxPeerWait);
+        if (_backend.Servers.Append(_backend.ServerDefaults).Any(server => _backend.RoleOf(server)?.FallsBackToPrimary == true))
+            _services.HealthStates.PrimaryChanged += OnPrimaryChanged;
         Update();
     }
 
@@ -114,7 +117,11 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         _pools.Stop();
         _names?.Dispose();
         _roles.Dispose();
+        _services.HealthStates.PrimaryChanged -= OnPrimaryChanged;
     }
+
+    // Runs on the thread of another backend's actor.
+    private void OnPrimaryChanged() => _self.Tell(UpdateNow.Instance);
 
     private void OnSnapshot(ClusterSnapshot snapshot)
     {
@@ -266,7 +273,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
             _pools.Send(_backend, _pool = pool);
 
         // A backend that is configured without servers responds through its rules, so it does not count as failed.
-        var failed = pool.Servers.IsEmpty && !starting && _backend.NeedsServers;
+        var failed = pool is { Servers.IsEmpty: true, IsPaused: false } && !starting && _backend.NeedsServers;
         var histories = _services.HealthStates.Backends;
         if (!starting || !pool.Servers.IsEmpty)
             histories[_backend.Name] = ServerHistory.CreateNext(histories.GetValueOrDefault(_backend.Name), !failed, _services.Time);
@@ -279,7 +286,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         };
         _pools.WhenApplied(() => Context.Parent.Tell(report));
         _closer.CloseFormerPrimaries(
-            [.. candidates.Where(_roles.IsFormerPrimary).Select(server => server.Settings.Name)], _roles.MayFinishTransactions);
+            [.. candidates.Where(_roles.EndsSessions).Select(server => server.Settings.Name)], _roles.HasGrace);
         _pools.WhenApplied(() => _closer.CloseServersInMaintenance(candidates));
         _pools.WhenApplied(() => _closer.ResetSilentHosts(candidates, server => IsCheckOverridden(server) ? null : ResultOf(server)?.Last));
         CloseBackupSessions(previous, pool, changes.Where(change => !change.IsFirst).Select(change => change.Server.Name));

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Event;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Health;
+using HaActors.Actors.Health.Databases;
 using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
@@ -28,12 +29,14 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
     private readonly SharedWriters _shared = new(services.Time);
     private readonly GroupOutsiders _outsiders = new();
     private readonly GaleraOutsiders _galera = new(services.Time);
-    private readonly ReplicationPair _pair = new(services.Time);
+    private readonly ReplicationPair _pair = services.HealthStates.Pairs.GetOrAdd(name, _ => new ReplicationPair(services.Time));
     private readonly ReadOrder _reads = new(services.Time);
     private readonly RefusedLogins _replicaLogins = new();
     private HashSet<string> _preferred = [];        // the servers of role = prefer-replica
     private Dictionary<string, PrimaryCandidate> _writers = [];
     private HashSet<string> _stalled = [];
+    private string? _withdrawn;                     // the primary, if an operator has drained it or set it to maint
+    private bool _hasGrace;
     private bool _hasPeerWaitEnded;
     private TimeSpan? _gapEndsAt;
 
@@ -90,7 +93,13 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
         _outsiders.Update(backend, checks);
         var electable = backend.Servers.Where(server => MayBePrimary(backend, server)).ToList();
         _galera.Update(backend, electable, checks, Primary.Latest ?? Primary.PeerVotes.FirstOrDefault()?.Server, IsExcluded);
-        var before = _pair.Update(backend, electable, checks, Primary, admin.ReadyAtOf) with { AwaitsPeers = !_hasPeerWaitEnded };
+        var followed = _preferred.Count > 0 ? services.HealthStates.FindFollowedPrimary(backend) : null;
+        var before = _pair.Update(
+            backend,
+            followed is null ? electable : [],
+            checks,
+            Primary with { AwaitsPeers = !_hasPeerWaitEnded },
+            server => (admin.StateOf(server) != AdminState.Ready, admin.ReadyAtOf(server.Name)));
         if (_outsiders.Barred.Count + electable.Count > 0)
             checks = checks.ToDictionary(each => each.Key, each => Screen(each.Value));
         var inService = backend.Servers.Where(server => admin.OwnStateOf(server) == AdminState.Ready && !IsExcluded(server));
@@ -105,8 +114,7 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
         // A peer that replaces a blocked writer may end the dump, and with it the lock. A grace period would then give two writers.
         _stalled = [.. writers.Where(each => _shared.WasStalled(each.Name) && TakesNewClients(each.Server)).Select(each => each.Name)];
         var candidates = _shared.Enter(writers.FindAll(each => MayBePrimary(backend, each.Server)), TakesNewClients);
-        var now = services.Time.GetUtcNow();
-        Primary = _pair.HandOver(_shared.TakeTurns ? before.TakeTurns(candidates, now) : before.Next(candidates, now), admin.ReadyAtOf);
+        Primary = _pair.HandOver(Choose(before, followed, candidates));
         _warnings.Update(backend, checks.Values, Primary);
         _warnings.UpdateOutsiders(backend, _outsiders.Unused, _galera.Barred);
         if (_preferred.Count > 0)
@@ -118,6 +126,9 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
         }
 
         UpdateGap(before.Latest);
+        var isAsynchronous = !Primary.IsManaged && (Primary.IsPair || !Primary.HasSharedWriters);
+        _withdrawn = electable.Find(server => isAsynchronous && server.Name == Primary.Latest && admin.IsWithdrawn(server))?.Name;
+        _hasGrace = _withdrawn is not null && !IsExcluded(_writers[_withdrawn].Server) && admin.HasGrace(_withdrawn);
         if (before.Server is { } former && Primary.HasReplaced(former) && MayFinishTransactions(former))
         {
             log.Info(
@@ -164,13 +175,13 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
     {
         var ordered = _reads.Apply(backend, servers, results, CountsAsPrimary);
         _warnings.UpdateFallback(backend, _reads.Fallback);
-        _warnings.UpdateLag(backend, ordered, _reads.Lagging, _preferred.Count == 0 ? _pair : null);
+        _warnings.UpdateLag(backend, ordered, _reads.Lagging, _preferred.Count == 0 ? _pair.Replying : [], Primary);
         return ordered;
     }
 
     /// <summary>Keeps a new writer out of the pool while it catches up. Its clients wait as they do for a restart.</summary>
     public ServerCandidate KeepOut(ServerCandidate server) =>
-        server.Settings.Name == _pair.CatchingUp ? server with { State = HealthState.GoingUp } : server;
+        server.Settings.Name == _pair.Pending ? server with { State = HealthState.GoingUp } : server;
 
     /// <summary>A late response is too old to choose a primary, so only the latest one may continue.</summary>
     public bool MayUseWhileSlow(BackendSettings backend, ServerSettings server)
@@ -180,8 +191,28 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
         return Primary.Latest == server.Name && (Primary.Server ?? server.Name) == server.Name;
     }
 
-    /// <summary>Whether a server was demoted or replaced. A failed check or a missing confirmation only stops new clients.</summary>
-    public bool IsFormerPrimary(ServerCandidate server)
+    /// <summary>Whether a server's sessions must end, because their writes would not reach the next primary.</summary>
+    public bool EndsSessions(ServerCandidate server) => server.Settings.Name == _withdrawn || IsFormerPrimary(server);
+
+    /// <summary>Whether those sessions first get <see cref="RoleSettings.WriterGrace"/>.</summary>
+    public bool HasGrace(string server) => server == _withdrawn
+        ? _hasGrace && !_writers[server].IsReplica && !Primary.HasReplaced(server)
+        : MayFinishTransactions(server);
+
+    public void Dispose() => _warnings.Dispose();
+
+    private static bool MayBePrimary(BackendSettings backend, ServerSettings server) => backend.RoleOf(server)?.ChoosesPrimary == true;
+
+    private PrimaryChoice Choose(PrimaryChoice before, FollowedPrimary? followed, List<PrimaryCandidate> servers)
+    {
+        var now = services.Time.GetUtcNow();
+        if (_shared.TakeTurns)
+            return WriterElection.Next(before, servers, now);
+        return followed is null ? before.Next(servers, now) : ManagedPrimary.Follow(before, followed, servers, now);
+    }
+
+    // A failed check or a missing confirmation only stops new clients.
+    private bool IsFormerPrimary(ServerCandidate server)
     {
         if (server.State.IsUsable() || server.State == HealthState.Starting || !_writers.TryGetValue(server.Settings.Name, out var writer))
             return false;
@@ -189,13 +220,9 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
     }
 
     /// <summary>Whether a replaced writer is in service, and its commits are still coordinated with those of its successor.</summary>
-    public bool MayFinishTransactions(string server) =>
+    private bool MayFinishTransactions(string server) =>
         _shared.TakeTurns && !Primary.IsPair && _writers.GetValueOrDefault(server) is { IsExcluded: false, Check: { } result }
         && !_stalled.Contains(server) && (result.State.IsUsable() || _shared.CanCommit(result));
-
-    public void Dispose() => _warnings.Dispose();
-
-    private static bool MayBePrimary(BackendSettings backend, ServerSettings server) => backend.RoleOf(server)?.ChoosesPrimary == true;
 
     private void UpdateGap(string? former)
     {
@@ -217,12 +244,8 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
     private HealthMessages.ServerChecked Select(HealthMessages.ServerChecked result) =>
         CountsAsPrimary(result) ? Judge(ViewAsPrimary(result)) : result with { Last = result.Last with { AsPrimary = null } };
 
-    // The positions of a pair change with every write, and would make each result look new.
-    private HealthMessages.ServerChecked Judge(HealthMessages.ServerChecked result)
-    {
-        var judged = Primary.Apply(Excuse(Screen(result)));
-        return judged.Last.Pair is null ? judged : judged with { Last = judged.Last with { Pair = null } };
-    }
+    private HealthMessages.ServerChecked Judge(HealthMessages.ServerChecked result) =>
+        _pair.Describe(Primary.Apply(Excuse(Screen(result))));
 
     private HealthMessages.ServerChecked Screen(HealthMessages.ServerChecked result) =>
         _pair.Apply(_galera.Apply(_outsiders.Apply(result)));

@@ -1,5 +1,5 @@
 using Akka.Event;
-using HaActors.Actors.Health;
+using HaActors.Actors.Health.Databases;
 using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
@@ -52,39 +52,27 @@ internal sealed class CheckWarnings(string name, NodeProblems problems, ILogging
     }
 
     /// <param name="lagging">See <see cref="ReadOrder.Lagging"/>.</param>
-    /// <param name="pair">Null for a backend of reads.</param>
+    /// <param name="pair">Empty for a backend of reads.</param>
     public void UpdateLag(
-        BackendSettings backend, List<ServerCandidate> servers, IReadOnlyCollection<string> lagging, ReplicationPair? pair)
+        BackendSettings backend,
+        List<ServerCandidate> servers,
+        IReadOnlyCollection<string> lagging,
+        IEnumerable<PairMember> pair,
+        PrimaryChoice primary)
     {
-        if (pair?.CatchingUp is { } writer)
-        {
-            var text = $"Backend {name} takes no clients until its new writer {TitleOf(backend, writer)} has applied the writes of the "
-                + $"former one. To use it without them, run: {FormatCommand(backend, writer, "ready")}";
-            Report(ProblemKind.ServerBehind, text, ProblemSeverity.Bad);
-            return;
-        }
+        var inService = servers.FindAll(server => server.Admin != AdminState.Maint);
+        var members = pair.Where(member => inService.Exists(server => server.Settings.Name == member.Name)).ToList();
+        var outage = members.Select(member => DescribeOutage(backend, member, members, primary)).FirstOrDefault(text => text is not null);
+        var warnings = inService.Select(DescribeReplica).Concat(members.Select(member => DescribeSpare(backend, member, primary)));
+        Report(
+            ProblemKind.ServerBehind,
+            outage ?? warnings.FirstOrDefault(text => text is not null),
+            outage is null ? ProblemSeverity.Warning : ProblemSeverity.Bad);
 
-        var inService = servers.Where(server => server.Admin != AdminState.Maint);
-        Report(ProblemKind.ServerBehind, inService.Select(Describe).FirstOrDefault(text => text is not null));
-
-        string? Describe(ServerCandidate server)
-        {
-            var title = server.Settings.Title;
-            if (lagging.Contains(server.Settings.Name))
-            {
-                return $"The replica {title} of backend {name} is more than {RoleSettings.DefaultMaxLag.TotalSeconds:0} s behind, and "
-                    + $"{(server.IsHeldBack ? "gets no new clients" : "serves old data")}. Repair its replication, or set check.max-lag.";
-            }
-
-            return pair?.Faults.Find(fault => fault.Server == server.Settings.Name) switch
-            {
-                null or { Server: null } => null,
-                { IsBarred: false } => $"The spare writer {title} of backend {name} does not replicate. Start its SQL thread.",
-                { } fault => $"Backend {name} cannot fail over to {title}, "
-                    + (fault.IsStopped ? "whose SQL thread has stopped. " : "which lacks the writer's data. ")
-                    + $"Let it catch up, or return it with: {FormatCommand(backend, fault.Server, "ready")}",
-            };
-        }
+        string? DescribeReplica(ServerCandidate server) => lagging.Contains(server.Settings.Name)
+            ? $"The replica {server.Settings.Title} of backend {name} is more than {RoleSettings.DefaultMaxLag.TotalSeconds:0} s behind, "
+                + $"and {(server.IsHeldBack ? "gets no new clients" : "serves old data")}. Repair its replication, or set check.max-lag."
+            : null;
     }
 
     /// <param name="primary">See <see cref="ReadOrder.Fallback"/>.</param>
@@ -127,6 +115,44 @@ internal sealed class CheckWarnings(string name, NodeProblems problems, ILogging
 
     private string FormatCommand(BackendSettings backend, string server, string state) =>
         $"haactors lb set-server {name} {TitleOf(backend, server)} --state {state}";
+
+    private string? DescribeOutage(BackendSettings backend, PairMember member, List<PairMember> members, PrimaryChoice primary)
+    {
+        if (primary.AwaitsFirstChecks || (primary.Server ?? member.Name) != member.Name)
+            return null;
+        var title = TitleOf(backend, member.Name);
+        var command = FormatCommand(backend, member.Name, "ready");
+        return member.Fault switch
+        {
+            PairFault.CatchingUp => $"Backend {name} takes no clients until its new writer {title} has applied the writes of the former "
+                + $"one. To use it without them, run: {command}",
+            PairFault.Unproven => $"Backend {name} takes no clients until its last writer {TitleOf(backend, primary.Latest!)} replies, "
+                + $"because {title} may lack its writes. To give them up, run: {command}",
+            PairFault.Diverged => $"Backend {name} takes no clients, because each server lacks writes of the other. Repair the "
+                + $"replication, or choose the writer with: {string.Join(" or: ", members.Select(Choose))}",
+            _ => null,
+        };
+
+        string Choose(PairMember writer) => FormatCommand(backend, writer.Name, "ready");
+    }
+
+    private string? DescribeSpare(BackendSettings backend, PairMember spare, PrimaryChoice primary)
+    {
+        if (spare.Name == primary.Latest)
+            return null;
+        var title = TitleOf(backend, spare.Name);
+        var remedy = $"or give the missing writes up with: {FormatCommand(backend, spare.Name, "ready")}";
+        return spare.Fault switch
+        {
+            PairFault.Stopped => $"Backend {name} cannot fail over to {title}, whose SQL thread has stopped. Start it, {remedy}",
+            PairFault.LacksWrites =>
+                $"Backend {name} cannot fail over to {title}, which lacks the writer's data. Let it catch up, {remedy}",
+            PairFault.Slow => $"A failover of backend {name} would wait or lose writes, because {title} is more than "
+                + $"{RoleSettings.DefaultMaxLag.TotalSeconds:0} s behind. Repair its replication.",
+            _ when spare.IsStopped => $"The spare writer {title} of backend {name} does not replicate. Start its SQL thread.",
+            _ => null,
+        };
+    }
 
     private string? DescribeRivals(BackendSettings backend, PrimaryChoice primary)
     {

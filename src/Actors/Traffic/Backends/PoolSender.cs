@@ -36,6 +36,8 @@ internal sealed class PoolSender(IDataPlane plane, Func<ServerPool, Task> send, 
     // A change of weights alone is not logged.
     private void Log(BackendSettings backend, ServerPool pool)
     {
+        if (pool is { IsPaused: true, Servers.IsEmpty: true })
+            return;
         var before = _logged;
         _logged = pool;
         if (!backend.NeedsServers || backend.SharesServersOf is not null)

@@ -18,8 +18,8 @@ internal sealed class SessionCloser(string name, IDataPlane plane, TimeProvider 
     public TimeSpan? RemainingGrace { get; private set; }
 
     /// <summary>
-    /// Closes the sessions to servers that were demoted or replaced. Such a server may keep its connections open, and clients
-    /// with connection pools would continue to send writes over them.
+    /// Closes the sessions to servers that were demoted, replaced or withdrawn. Such a server may keep its connections open, and
+    /// clients with connection pools would continue to send writes over them.
     /// </summary>
     /// <param name="mayFinish">Selects the servers that get <see cref="RoleSettings.WriterGrace"/> for their transactions.</param>
     public void CloseFormerPrimaries(List<string> former, Func<string, bool> mayFinish)

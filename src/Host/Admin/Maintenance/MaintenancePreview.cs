@@ -61,18 +61,23 @@ internal sealed class MaintenancePreview(NodeConsole console)
         return (await CompareAsync(planned)).With(await DescribeWritersAsync(planned.Servers));
     }
 
-    /// <summary>Announces the end of the sessions of each drained Galera writer that another server can replace.</summary>
+    /// <summary>Announces the end of the sessions of each drained shared writer, or that its spare cannot replace it.</summary>
     private async Task<string> DescribeWritersAsync(ImmutableHashSet<ServerName> drained)
     {
         if (drained.IsEmpty)
             return "";
-        var lines = from backend in (await console.GetServiceAsync()).Backends
+        var backends = (await console.GetServiceAsync()).Backends;
+        var lines = from backend in backends
                     let byDrain = backend.Servers.ToLookup(server => drained.Contains(new ServerName(backend.Name, server.Name)))
                     where byDrain[false].Any(server => server is { IsSpareWriter: true, Condition: ServerCondition.Standby })
                     from writer in byDrain[true].Where(server => server.IsPrimary)
                     select $"{writer.Address} is the writer of {backend.Title}. New sessions go to another server, and its open sessions "
                         + $"are closed after {RoleSettings.WriterGrace.TotalSeconds:0} s at the latest.";
-        return string.Join('\n', lines);
+        var refusals = from backend in backends
+                       where backend.Servers.Any(server => server.IsPrimary && drained.Contains(new ServerName(backend.Name, server.Name)))
+                       from spare in backend.Servers.Where(server => server.IsBehindWriter)
+                       select $"{backend.Title} cannot fail over to {spare.Address} until that server has caught up with the writer.";
+        return string.Join('\n', lines.Concat(refusals));
     }
 
     private async Task<string> DescribeKeptAsync(string node, string consequence)

@@ -35,6 +35,29 @@ internal static class MysqlGtids
         return new LogPosition(log, ListAll(variables).Find(position => position.Log == log).Offset);
     }
 
+    /// <summary>Whether one of MySQL's sets, such as <c>UUID:1-5:7:TAG:1,UUID:3</c>, contains all GTIDs of another.</summary>
+    public static bool IsSubset(string part, string whole)
+    {
+        var known = ListIntervals(whole).ToList();
+        return ListIntervals(part)
+            .All(each => known.Exists(own => own.Origin == each.Origin && own.From <= each.From && own.To >= each.To));
+    }
+
+    private static IEnumerable<(string Origin, long From, long To)> ListIntervals(string set)
+    {
+        foreach (var parts in set.Split(',', StringSplitOptions.TrimEntries).Select(entry => entry.Split(':')))
+        {
+            var origin = parts[0];
+            foreach (var bounds in parts.Skip(1).Select(interval => interval.Split('-')))
+            {
+                if (ReplicationState.ParseNumber(bounds[0]) is { } from && ReplicationState.ParseNumber(bounds[^1]) is { } to)
+                    yield return (origin, from, to);
+                else
+                    origin = $"{parts[0]}:{bounds[0]}";
+            }
+        }
+    }
+
     private static string[] Split(string? list) =>
         list is { Length: < MaxLength } ? list.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) : [];
 }

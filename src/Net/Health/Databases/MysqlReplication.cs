@@ -9,13 +9,14 @@ namespace HaActors.Net.Health.Databases;
 internal sealed class MysqlReplication(MysqlSession session, string version)
 {
     private const string Variables = "'read_only', 'server_id', 'server_uuid', 'group_replication_group_name', "
-        + $"'group_replication_single_primary_mode', {GaleraStatus.Variables}, {MysqlGtids.Variables}";
+        + "'group_replication_single_primary_mode', 'replica_parallel_workers', 'slave_parallel_workers', "
+        + $"{GaleraStatus.Variables}, {MysqlGtids.Variables}";
 
     private const string Status = "'Uptime', 'Binlog_snapshot_file', 'Binlog_snapshot_position', 'Slaves_connected', 'Slaves_running'";
 
     private static readonly string StatusOfGalera = $"{GaleraStatus.Status}, {GaleraCounters.Names}";
 
-    private List<Channel>? _channels;
+    private List<MysqlChannel>? _channels;
 
     /// <summary>MariaDB, Percona and Codership add a suffix to the version. Oracle's plain builds have no Galera.</summary>
     public bool MayBeGalera => version.Contains('-');
@@ -25,6 +26,7 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
     /// <exception cref="ProbeFailure">A query failed, or the server would reject a client's queries.</exception>
     public async Task<ReplicationState> QueryStateAsync(RoleCheck role, ProbeProgress progress, CancellationToken cancel)
     {
+        var seenAt = role.Time.GetTimestamp();
         var variables = await session.ShowGlobalAsync("VARIABLES", Variables, cancel).ConfigureAwait(false);
         var isReplica = (variables("read_only") ?? throw MalformedError()) != "OFF";
         if (variables("wsrep_on") == "ON")
@@ -34,6 +36,8 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
         }
 
         var state = await QueryOrdinaryStateAsync().ConfigureAwait(false);
+        if (state.Pair is { } pair && role.WatchesPair)
+            state = state with { Pair = pair with { SeenAt = seenAt } };
         state = state with { Upstreams = await QueryUpstreamsAsync(role, cancel).ConfigureAwait(false) };
         if (variables("group_replication_group_name") is not { Length: > 0 } name)
             return state;
@@ -66,7 +70,7 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
     {
         var status = await session.ShowGlobalAsync("STATUS", Status, cancel).ConfigureAwait(false);
         // Only MariaDB and Percona Server have the position in their status.
-        var position = ToPosition(variables("server_id"), status("Binlog_snapshot_file"), status("Binlog_snapshot_position"));
+        var position = MysqlChannel.ToPosition(variables("server_id"), status("Binlog_snapshot_file"), status("Binlog_snapshot_position"));
         var isApplying = ReplicationState.ParseNumber(status("Slaves_running")) > 0;
         var pair = role.QueriesSource ? await QueryPairAsync(variables, isApplying, role, cancel).ConfigureAwait(false) : null;
         if ((role.MeasuresLag || role.WatchesPair) && !IsMariadb)
@@ -91,15 +95,17 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
         isApplying |= running?.Count > 0;
         var hasReplicated = all is not [] || variables("gtid_slave_pos")?.Length > 0;
         role.WatchesPair |= hasReplicated && (IsMariadb || all is not null);
+        var behind = running?.FindAll(channel => channel.HasBacklog(variables)) ?? [];
         var pair = new PairState(variables("server_id") ?? "")
         {
             IsApplying = IsMariadb || all is not null ? isApplying : null,
             Sources = running is null ? null : string.Join(' ', running.Select(channel => channel.SourceId)),
             HasReplicated = hasReplicated,
-            HasBacklog = running?.Exists(channel => channel.HasBacklog) == true,
+            HasBacklog = behind.Count > 0,
         };
         var applied = MysqlGtids.ListAll(variables).Cast<LogPosition?>().Concat(running?.Select(channel => channel.Position) ?? []);
-        return role.WatchesPair ? pair with { Applied = Format(applied) } : pair;
+        var received = behind.Select(channel => channel.Received);
+        return role.WatchesPair ? pair with { Applied = Format(applied), Received = Format(received) } : pair;
     }
 
     private static string Format(IEnumerable<LogPosition?> positions) =>
@@ -152,7 +158,7 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
     /// no known primary. One that an operator has stopped counts only if the primary's data has no other way.
     /// </summary>
     /// <param name="suppliers">See <see cref="ReplicationPaths.FindSuppliers"/>.</param>
-    private static List<Channel> SelectConnections(List<Channel> all, HashSet<string?> suppliers)
+    private static List<MysqlChannel> SelectConnections(List<MysqlChannel> all, HashSet<string?> suppliers)
     {
         if (all.Find(channel => channel.Find("Connection_name") is null or "") is { } unnamed)
             return [unnamed];
@@ -161,7 +167,7 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
         return started.Count > 0 || suppliers.Count == 0 ? started : leading;
     }
 
-    private static ReplicationState ToReplica(List<Channel> channels)
+    private static ReplicationState ToReplica(List<MysqlChannel> channels)
     {
         var lags = channels.ConvertAll(channel => channel.LagSeconds);
         return new(ReportedRole.Replica)
@@ -173,7 +179,7 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
 
     /// <summary>Queries the channels once for each probe. The statements need MySQL 8.0.22 or MariaDB 10.5.</summary>
     /// <returns>Null if the server rejects the query, and the check can do without it.</returns>
-    private async Task<List<Channel>?> TryQueryChannelsAsync(RoleCheck role, CancellationToken cancel)
+    private async Task<List<MysqlChannel>?> TryQueryChannelsAsync(RoleCheck role, CancellationToken cancel)
     {
         if (_channels is not null || (role.IsStatusDenied && !role.RequiresLag))
             return _channels;
@@ -184,7 +190,7 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
             role.RecordStatusQuery(null);
             columns = columns.ConvertAll(name =>
                 name?.Replace("Master", "Source", StringComparison.Ordinal).Replace("Slave", "Replica", StringComparison.Ordinal));
-            return _channels = rows.ConvertAll(row => new Channel(columns, row));
+            return _channels = rows.ConvertAll(row => new MysqlChannel(columns, row));
         }
         catch (ProbeFailure failure) when (failure.Code == ProbeCode.L7STS && !role.RequiresLag)
         {
@@ -202,7 +208,7 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
         try
         {
             var (_, rows) = await session.QueryAsync(sql, cancel).ConfigureAwait(false);
-            return rows is [var row] ? ToPosition(serverId, ReadField(row, 0), ReadField(row, 1)) : null;
+            return rows is [var row] ? MysqlChannel.ToPosition(serverId, ReadField(row, 0), ReadField(row, 1)) : null;
         }
         catch (ProbeFailure failure) when (failure.Code == ProbeCode.L7STS)
         {
@@ -210,31 +216,5 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
             role.RecordStatusQuery(failure);
             return null;
         }
-    }
-
-    // Binary logs are numbered by their extension, and an offset has 32 bits.
-    private static LogPosition? ToPosition(string? serverId, string? file, string? offset) =>
-        (ReplicationState.ParseNumber(file?.Split('.')[^1]) << 32) + ReplicationState.ParseNumber(offset) is { } position
-            ? new LogPosition(serverId ?? "", position)
-            : null;
-
-    /// <summary>One row of a replica's status, with MySQL's current names for the columns.</summary>
-    private sealed class Channel(List<string?> columns, byte[] row)
-    {
-        public long? LagSeconds => ReplicationState.ParseNumber(ReadField(row, columns.IndexOf("Seconds_Behind_Source")));
-
-        public string? SourceId => Find("Source_Server_Id");
-
-        public LogPosition? Position => ToPosition(SourceId, Find("Relay_Source_Log_File"), Find("Exec_Source_Log_Pos"));
-
-        public bool IsApplying => Find("Replica_SQL_Running") == "Yes";
-
-        // The positions differ for ever if the source has crashed while it sent a transaction.
-        public bool HasBacklog => ToPosition(SourceId, Find("Source_Log_File"), Find("Read_Source_Log_Pos"))?.Offset > Position?.Offset
-            && Find("Replica_SQL_Running_State")?.Contains("has read all relay log", StringComparison.Ordinal) == false;
-
-        public bool IsStopped => Find("Replica_IO_Running") == "No" && Find("Replica_SQL_Running") == "No";
-
-        public string? Find(string column) => columns.Contains(column) ? ReadField(row, columns.IndexOf(column)) : null;
     }
 }

@@ -2,8 +2,8 @@ using System.Text;
 
 namespace HaActors.Net.Health.Databases;
 
-/// <summary>Runs queries on MySQL or MariaDB after the login (manual, "Text Protocol").</summary>
-internal sealed class MysqlSession(MysqlPackets packets)
+/// <summary>Runs queries on MySQL or MariaDB after the login (manual, "Text Protocol"). Tests override the query.</summary>
+internal class MysqlSession(MysqlPackets packets)
 {
     private const byte Null = 0xfb;
     private const byte TwoByteLength = 0xfc;
@@ -25,7 +25,7 @@ internal sealed class MysqlSession(MysqlPackets packets)
     }
 
     /// <exception cref="ProbeFailure">The server sent an error (L7STS), after which the session remains usable.</exception>
-    public async Task<(List<string?> Columns, List<byte[]> Rows)> QueryAsync(string sql, CancellationToken cancel)
+    public virtual async Task<(List<string?> Columns, List<byte[]> Rows)> QueryAsync(string sql, CancellationToken cancel)
     {
         await packets.SendQueryAsync(sql, cancel).ConfigureAwait(false);
         var definitions = await ReadSectionAsync(cancel).ConfigureAwait(false);

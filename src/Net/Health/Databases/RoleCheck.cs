@@ -23,6 +23,8 @@ internal sealed class RoleCheck(string backend, string server, CheckSettings che
 
     public ReplicationPaths Paths { get; init; } = new(time);
 
+    public TimeProvider Time => time;
+
     public bool NeedsWrites => _settings.NeedsWrites;
 
     public bool MeasuresLag => _settings.MaxLag > TimeSpan.Zero;

@@ -18,7 +18,7 @@ public enum DatabaseRole
 /// <param name="MaxLag">How far a replica may be behind its primary, up to 24 h; zero for no limit.</param>
 public sealed record RoleSettings(DatabaseRole Required, TimeSpan MaxLag)
 {
-    /// <summary>How long the sessions of a replaced Galera writer continue if it still commits, as after a drain.</summary>
+    /// <summary>How long the sessions of a replaced Galera writer continue, and those of a primary in a drain that waits.</summary>
     public static readonly TimeSpan WriterGrace = TimeSpan.FromSeconds(10);
 
     /// <summary>How long a lock may hold up all writes of a Galera donor before it counts as blocked.</summary>
@@ -30,8 +30,13 @@ public sealed record RoleSettings(DatabaseRole Required, TimeSpan MaxLag)
     /// </summary>
     public static readonly TimeSpan WriterGap = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>The <c>max-lag</c> of read roles, and how far the spare server of a pair may be behind its writer.</summary>
+    /// <summary>The <c>max-lag</c> of read roles, and the lag of a pair's spare server at which status warns.</summary>
     public static readonly TimeSpan DefaultMaxLag = TimeSpan.FromSeconds(30);
+
+    public static readonly TimeSpan DefaultMaxLoss = TimeSpan.FromSeconds(2);
+
+    /// <summary>A pair's successor may lack the writes of this time before the writer's last reply. 2 s to 1 h.</summary>
+    public TimeSpan MaxLoss { get; init; } = DefaultMaxLoss;
 
     /// <summary>True if <see cref="MaxLag"/> is the default. It then fails no check, and only ranks a replica below fresher ones.</summary>
     public bool IsLagAdvisory { get; init; }

@@ -30,14 +30,23 @@ public abstract class GaleraTest : VirtualTimeTest
 
     protected int ServerCount { get; set; } = 3;
 
-    private BackendSettings Backend => Samples.Backend with
+    protected TimeSpan MaxLoss { get; set; } = RoleSettings.DefaultMaxLoss;
+
+    protected TimeSpan Interval { get; set; } = Second;
+
+    protected BackendSettings Backend => Samples.Backend with
     {
         Check = new CheckSettings(
             new MysqlProbeSettings("")
             {
-                Role = new(DatabaseRole.Primary, default) { IsSingleWriter = true, KeepsBlockedWriter = KeepsBlockedWriter },
+                Role = new(DatabaseRole.Primary, default)
+                {
+                    IsSingleWriter = true,
+                    KeepsBlockedWriter = KeepsBlockedWriter,
+                    MaxLoss = MaxLoss,
+                },
             },
-            Second, Second, Second, Second, Rise: 2, Fall: 3),
+            Interval, Interval, Interval, Interval, Rise: 2, Fall: 3),
         Servers = [.. Enumerable.Range(1, ServerCount).Select(each => new ServerSettings($"s{each}", $"10.0.0.{each}", 3306, 100, false))],
     };
 
@@ -50,10 +59,17 @@ public abstract class GaleraTest : VirtualTimeTest
 
     protected Node StartUnchecked(string name, HealthStateStore states)
     {
+        var node = Launch(name, states);
+        Advance(BackendRoles.MaxPeerWait + Tick);
+        return node;
+    }
+
+    /// <summary>Starts a node that still awaits its peers.</summary>
+    protected Node Launch(string name, HealthStateStore states)
+    {
         var node = new Node(name, Services.Traffic with { DataPlane = new FakeDataPlane(), HealthStates = states });
         _nodes.Add(node);
         StartActor(node);
-        Advance(BackendRoles.MaxPeerWait + Tick);
         return node;
     }
 
@@ -100,17 +116,20 @@ public abstract class GaleraTest : VirtualTimeTest
     protected void Connect(params Node[] nodes)
     {
         for (var round = 0; round < 3; round++)
-        {
-            var snapshot = Snapshots.Of(3);
-            snapshot = snapshot with { Health = nodes.Aggregate(snapshot.Health, (health, node) => health.With(ReportOf(node))) };
-            foreach (var node in nodes)
-            {
-                var report = snapshot.Reports[node.Name] with { StalePrimaries = [.. node.Services.HealthStates.StalePrimaries] };
-                snapshot = snapshot with { Reports = snapshot.Reports.SetItem(node.Name, report) };
-            }
+            ExchangeReports(nodes);
+    }
 
-            Array.ForEach(nodes, node => Send(node, snapshot));
+    protected void ExchangeReports(Node[] nodes)
+    {
+        var snapshot = Snapshots.Of(3);
+        snapshot = snapshot with { Health = nodes.Aggregate(snapshot.Health, (health, node) => health.With(ReportOf(node))) };
+        foreach (var node in nodes)
+        {
+            var report = snapshot.Reports[node.Name] with { StalePrimaries = [.. node.Services.HealthStates.StalePrimaries] };
+            snapshot = snapshot with { Reports = snapshot.Reports.SetItem(node.Name, report) };
         }
+
+        Array.ForEach(nodes, node => Send(node, snapshot));
     }
 
     protected void Upgrade(Node node)

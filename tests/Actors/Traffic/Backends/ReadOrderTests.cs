@@ -1,5 +1,5 @@
 using Akka.Actor;
-using HaActors.Actors.Health;
+using HaActors.Actors.Health.Databases;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
@@ -100,6 +100,34 @@ public sealed class ReadOrderTests : VirtualTimeTest
 
         Assert.Equal((HealthState.Standby, CheckMarks.Primary | CheckMarks.HeldBack), (primary.State, primary.Marks));
         Assert.Equal("s1", Assert.Single(PrimaryVote.OfPeers(snapshot, "h1", _backend)).Server);
+    }
+
+    [Theory]
+    [InlineData(false, "s1")]
+    [InlineData(true, "s2")]
+    public void Reads_follow_the_primary_of_the_backend_for_writes_unless_that_has_a_single_writer(bool isSingleWriter, string pool)
+    {
+        var reads = Run(prefers: true);
+        var role = new RoleSettings(DatabaseRole.Primary, default) { IsSingleWriter = isSingleWriter };
+        var writes = _backend with
+        {
+            Name = "writes",
+            Check = Samples.Check with { Probe = new PostgresqlProbeSettings("", null) { Role = role } },
+            Servers = [.. _backend.Servers.Select(server => server with { Name = $"w{server.Name}" })],
+        };
+        var states = Services.Traffic.HealthStates;
+        states.Restrict(Samples.Settings("h1", []) with { Backends = [_backend, writes] });
+        states.SetPrimary("writes", Choose("ws1"));
+
+        Probe(reads, "primary replica down");
+        Probe(reads, "primary primary down");
+        Assert.Equal(pool, Pool);
+        Assert.Equal(isSingleWriter, Services.Problems.Current.Any(problem => problem.Kind == ProblemKind.SecondPrimary));
+
+        states.SetPrimary("writes", Choose("ws2"));
+        Assert.Equal("s2", Pool);
+
+        static PrimaryChoice Choose(string server) => new() { Server = server, Own = new PrimaryVote(server, 1, IsSuccessor: false) };
     }
 
     private static (HealthState State, ProbeResult Last) AsReplica(string found) => found switch

@@ -98,6 +98,36 @@ public sealed class SingleWriterTests : VirtualTimeTest
     }
 
     [Theory]
+    [InlineData(true, "maint", false, "primary replica")]
+    [InlineData(true, "drain", false, "primary replica")]
+    [InlineData(false, "drain", true, "primary replica")]
+    [InlineData(false, "maint", false, "synced synced")]
+    [InlineData(false, "drain", false, "synced synced")]
+    public void Withdrawn_primary_loses_its_sessions_unless_it_is_of_Galera(bool areClosed, string state, bool withNode, string step)
+    {
+        StartBackend(hasBackup: false);
+        Run(step);
+
+        _backend.Tell(OverrideTable.Empty.With([new TrafficOverride("app", "s1", state, -1, 1, "h1") { IsNodeDrain = withNode }]));
+
+        Assert.Equal(areClosed, DataPlane.KillRequests.Any(kill => kill.Which.Server == "s1"));
+    }
+
+    [Fact]
+    public void Drain_that_waits_gives_the_sessions_of_a_primary_ten_seconds()
+    {
+        StartBackend(hasBackup: false);
+        Run("primary replica");
+
+        _backend.Tell(OverrideTable.Empty.With([new TrafficOverride("app", "s1", "drain", -1, 1, "h1") { HasGrace = true }]));
+
+        Advance(RoleSettings.WriterGrace - Tick);
+        Assert.DoesNotContain(DataPlane.KillRequests, kill => kill.Which.Server == "s1");
+        Advance(2 * Tick);
+        Assert.Contains(DataPlane.KillRequests, kill => kill.Which.Server == "s1");
+    }
+
+    [Theory]
     [InlineData(CheckMarks.Primary, "reworded", "s2")]
     [InlineData(CheckMarks.None, "primary", "s1")]
     public void Vote_of_a_peer_is_read_from_its_marks(CheckMarks marks, string detail, string pool)

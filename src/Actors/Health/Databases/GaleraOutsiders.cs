@@ -2,7 +2,7 @@ using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 
-namespace HaActors.Actors.Health;
+namespace HaActors.Actors.Health.Databases;
 
 /// <summary>
 /// Keeps the writes of one backend in the Galera cluster of its last writer. A server that runs without Galera, or that has bootstrapped

@@ -2,7 +2,7 @@ using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 
-namespace HaActors.Actors.Health;
+namespace HaActors.Actors.Health.Databases;
 
 /// <summary>
 /// Keeps the writes of one backend off the MySQL servers that are writable outside their configured group, as after the whole group has

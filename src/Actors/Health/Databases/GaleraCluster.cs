@@ -2,7 +2,7 @@ using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model.Checks;
 
-namespace HaActors.Actors.Health;
+namespace HaActors.Actors.Health.Databases;
 
 /// <summary>Combines the reports of a backend's Galera servers, to find out what no single check can.</summary>
 internal sealed class GaleraCluster(TimeProvider time)

@@ -2,7 +2,7 @@ using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 
-namespace HaActors.Actors.Health;
+namespace HaActors.Actors.Health.Databases;
 
 /// <summary>A server that may be the primary of its backend.</summary>
 /// <param name="Check">Null before its first check.</param>
@@ -22,6 +22,9 @@ internal sealed record PrimaryCandidate(ServerSettings Server, HealthMessages.Se
 
     /// <summary>True for a shared writer that lacks the last writer's data. This node does not choose it.</summary>
     public bool IsBehind { get; init; }
+
+    /// <summary>True before its first probe has ended.</summary>
+    public bool IsAwaited => Check is null or { Last.Code: ProbeCode.Unknown };
 
     public bool IsFull => Check?.Last.Refusal?.Kind == RefusalKind.Full;
 

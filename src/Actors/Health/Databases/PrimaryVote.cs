@@ -5,7 +5,7 @@ using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 
-namespace HaActors.Actors.Health;
+namespace HaActors.Actors.Health.Databases;
 
 /// <summary>One node's choice of a backend's primary. Nodes learn each other's choices from their health reports.</summary>
 /// <param name="SinceUnixMs">By that node's clock. All nodes compare the same values, so they agree even if a clock is wrong.</param>
@@ -23,6 +23,9 @@ internal sealed record PrimaryVote(string Server, long SinceUnixMs, bool IsSucce
 
     /// <summary>True if the server is going down on that peer.</summary>
     public bool IsFailing { get; init; }
+
+    /// <inheritdoc cref="ProbeResult.HasTakenOver"/>
+    public bool HasTakenOver { get; init; }
 
     public static ImmutableArray<PrimaryVote> OfPeers(ClusterSnapshot snapshot, string self, BackendSettings backend) =>
     [
@@ -63,6 +66,7 @@ internal sealed record PrimaryVote(string Server, long SinceUnixMs, bool IsSucce
                         IsConfirmed = health.Marks.HasFlag(CheckMarks.Confirmed),
                         Term = health.WriterTerm,
                         IsFailing = !IsUp(health),
+                        HasTakenOver = health.Marks.HasFlag(CheckMarks.TakenOver),
                     };
         return votes.FirstOrDefault();
     }

@@ -3,7 +3,7 @@ using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 
-namespace HaActors.Actors.Health;
+namespace HaActors.Actors.Health.Databases;
 
 /// <summary>
 /// Enters the writers of Galera, of multi-primary Group Replication and of a <see cref="ReplicationPair"/> into the
