@@ -23,6 +23,7 @@ public sealed class PairFailoverTests(ITestOutputHelper output) : IDisposable
     private readonly List<Thread> _writers = [];
     private volatile bool _isWriting;
     private DatabasePair _pair = null!;
+    private IDisposable? _hosts;
     private int _number;
 
     private LabNode Owner => _cluster.Nodes.First(node => node.IsRunning && LabNetwork.ReadAddresses(node.Name).Contains(Vip));
@@ -32,7 +33,7 @@ public sealed class PairFailoverTests(ITestOutputHelper output) : IDisposable
     [InlineData(false)]
     public void Patch_day_loses_no_write_and_a_crash_only_the_last_ones(bool isMariadb)
     {
-        using var hosts = Start(new DatabasePair(isMariadb, usesGtids: true), _cluster.Nodes);
+        Start(new DatabasePair(isMariadb, usesGtids: true), _cluster.Nodes);
         StartWriters();
 
         RebootWriterWhileSpareAwaitsReconnection();
@@ -64,7 +65,7 @@ public sealed class PairFailoverTests(ITestOutputHelper output) : IDisposable
     public void Pair_fails_over_without_an_operator(bool isMariadb, bool usesGtids, string kind)
     {
         string[] options = kind == "filters" ? ["--replicate-ignore-table=shop.visits"] : [];
-        using var hosts = Start(new DatabasePair(isMariadb, usesGtids, options), _cluster.Nodes[0]);
+        Start(new DatabasePair(isMariadb, usesGtids, options), _cluster.Nodes[0]);
         if (kind == "filters")
             Assert.Empty(_pair.Sql(1, "INSERT INTO shop.visits VALUES ()"));
         if (kind == "local transaction")
@@ -84,6 +85,7 @@ public sealed class PairFailoverTests(ITestOutputHelper output) : IDisposable
     public void Dispose()
     {
         StopWriters();
+        _hosts?.Dispose();
         _cluster.Dispose();
         _pair?.Dispose();
     }
@@ -94,9 +96,9 @@ public sealed class PairFailoverTests(ITestOutputHelper output) : IDisposable
         return session.Run("SELECT @@server_id");
     }
 
-    private IDisposable Start(DatabasePair pair, params LabNode[] nodes)
+    private void Start(DatabasePair pair, params LabNode[] nodes)
     {
-        var hosts = LabFixture.Hosts(_cluster, [("c", "10.77.0.50/24"), .. DatabasePair.Hosts]);
+        _hosts = LabFixture.Hosts(_cluster, [("c", "10.77.0.50/24"), .. DatabasePair.Hosts]);
         _pair = pair;
         pair.Create();
         var guide = File.ReadAllText(Path.GetFullPath("../../docs/servers/databases.md", Programs.Folder));
@@ -115,7 +117,6 @@ public sealed class PairFailoverTests(ITestOutputHelper output) : IDisposable
 
         Array.ForEach(nodes, node => node.AwaitReady());
         AwaitSpare();
-        return hosts;
     }
 
     private void StartWriters()
