@@ -6,7 +6,12 @@ namespace HaActors.Actors.Serving;
 /// <summary>A server of one backend that the worker suspects or has suspected. Times are in seconds.</summary>
 internal sealed class Suspect(ServerSettings server, ServerCounters first, long since)
 {
+    // After this time without a response on this node, the clients are assumed to use another node, which judges their writes.
+    private const int SecondsUntilUnused = 30;
+
     private bool _hasSucceeded;
+    private long _usedAt;
+    private bool _isUsed = true;
     private long? _peerSuccesses;
 
     public ServerSettings Server => server;
@@ -28,8 +33,12 @@ internal sealed class Suspect(ServerSettings server, ServerCounters first, long 
 
     public void Add(ServerCounters read, long now)
     {
-        if (Probes.Collect(now) == ProbeEvent.Recovered || CountSuccesses(read) > CountSuccesses(Read))
-            _hasSucceeded = true;
+        var hasResponded = CountSuccesses(read) > CountSuccesses(Read);
+        if (hasResponded || read.Suspicion is not null)
+            _usedAt = now;
+        _isUsed = now - _usedAt < SecondsUntilUnused;
+        if (Probes.Collect(now) == ProbeEvent.Recovered || hasResponded)
+            _hasSucceeded = !read.FailsWrites;
         else if (CountFailures(read) > CountFailures(Read))
             _hasSucceeded = false;
         Fault = read.Suspicion ?? Fault;
@@ -39,7 +48,7 @@ internal sealed class Suspect(ServerSettings server, ServerCounters first, long 
     /// <param name="total">The server's successful responses to the other nodes so far.</param>
     public void SetPeerSuccesses(long total)
     {
-        _hasSucceeded |= total > _peerSuccesses;
+        _hasSucceeded |= total > _peerSuccesses && !(Read.FailsWrites && _isUsed);
         _peerSuccesses = total;
     }
 

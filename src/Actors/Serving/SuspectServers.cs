@@ -96,10 +96,12 @@ public sealed class SuspectServers(TimeProvider time)
             ServerFault.Unreachable when suspects[0].Probes.Failure is { } failure => $"cannot be reached ({failure})",
             ServerFault.Unreachable => "does not complete connections or their TLS handshakes",
             ServerFault.Unresponsive => "responds neither to requests nor to probes",
+            ServerFault.Errors when uses[0].FailsWrites => "fails writes that other servers handle",
             ServerFault.Errors => "fails requests that other servers handle",
             _ => "is late with requests that other servers handle in time",
         };
-        var treatment = uses.Exists(use => use.Suspicion is not null) ? "is chosen last" : "has not succeeded since";
+        var unproven = uses[0].FailsWrites ? "has handled no write since" : "has not succeeded since";
+        var treatment = uses.Exists(use => use.Suspicion is not null) ? "is chosen last" : unproven;
         return $"Server {address} ({string.Join(", ", names.Take(MaxNames))}{more}) is a suspect and {treatment}: it {evidence}. "
             + $"Requests saved so far: {uses.Sum(use => use.Saved)}. Check the server.";
     }

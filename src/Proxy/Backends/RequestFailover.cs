@@ -47,6 +47,7 @@ internal sealed class RequestFailover(Exchange exchange)
     {
         _ when exchange.IsResent => TrialUse.Never,
         true => TrialUse.Safe,
+        false when _traits.IsWrite => TrialUse.Write,
         false => TrialUse.Unsafe,
     };
 
@@ -101,7 +102,7 @@ internal sealed class RequestFailover(Exchange exchange)
         }
 
         Policy.OnSent(server.Record, Now);
-        _attempt = new Attempt(server.Record, _traits.Class, Now);
+        _attempt = new Attempt(server.Record, _traits.Class, Now, _traits.IsWrite);
         NextCheck = Now + ServerSilence.OverdueMilliseconds;
     }
 
@@ -194,12 +195,15 @@ internal sealed class RequestFailover(Exchange exchange)
 /// <summary>What the failover policy needs to know about a request. The default stands for a session of mode tcp.</summary>
 /// <param name="Class">See <see cref="RequestClasses.Classify"/>.</param>
 /// <param name="IsSafe">True if the method is safe (RFC 9110 section 9.2.1), and the proxy has the whole request.</param>
-internal readonly record struct RequestTraits(uint Class, bool IsSafe)
+/// <param name="IsWrite">True if the method is not safe.</param>
+internal readonly record struct RequestTraits(uint Class, bool IsSafe, bool IsWrite = false)
 {
     /// <summary>The subrequest of a stage, which is a GET whatever the client has sent.</summary>
     public static RequestTraits Subrequest { get; } = new(RequestClasses.Classify((int)RequestMethod.Get, [], []), IsSafe: true);
 
-    public static RequestTraits Of(RequestHead head, ReadOnlySpan<byte> bytes, bool isRepeatable) => new(
-        RequestClasses.Classify((int)head.Method, head.Path(bytes), head.Query(bytes)),
-        isRepeatable && head.Method is RequestMethod.Get or RequestMethod.Head or RequestMethod.Options);
+    public static RequestTraits Of(RequestHead head, ReadOnlySpan<byte> bytes, bool isRepeatable)
+    {
+        var isRead = head.Method is RequestMethod.Get or RequestMethod.Head or RequestMethod.Options;
+        return new(RequestClasses.Classify((int)head.Method, head.Path(bytes), head.Query(bytes)), isRepeatable && isRead, !isRead);
+    }
 }

@@ -86,6 +86,7 @@ internal sealed class SharedServer(string backend, string server, int loops, Str
             ErrorsInARow = Load.ConnectionErrors.Count,
             BadAnswersInARow = Load.BadResponses.Count,
             Suspicion = Load.Record is { IsActive: true, Fault: not ServerFault.None and var fault } ? fault : null,
+            FailsWrites = Load.Record is { IsActive: true, FailsWrites: true },
             Suspicions = Load.Record.Suspicions,
         };
         return CounterTable<ServerCounters>.Read(counters, Cells);

@@ -77,6 +77,9 @@ public sealed record ServerCounters(
     /// <summary>Why the server is a suspect; null if it is not one.</summary>
     public ServerFault? Suspicion { get; init; }
 
+    /// <summary>True if writes have made the server a suspect, and writes have not cleared it.</summary>
+    public bool FailsWrites { get; init; }
+
     /// <summary>How often the server has become a suspect.</summary>
     [Counter(CounterKind.Total)]
     public long Suspicions { get; init; }

@@ -63,7 +63,8 @@ internal sealed class FailoverPolicy
             foreach (var added in active.Where(server => !server.IsActive))
             {
                 Clear(added);
-                added.Score = 0;
+                added.LimitScores(0);
+                added.FailsWrites = false;
                 added.Silence.ForgetTimeout();
                 Outage.End();
             }
@@ -107,7 +108,7 @@ internal sealed class FailoverPolicy
 
     /// <summary>Like <see cref="CanSubstitute"/>, but also false until good responses have made up for the server's failures.</summary>
     public static bool HasNoRecentFailure(ServerRecord server, long now) =>
-        CanSubstitute(server) && (server.Score < FailurePoints || now - server.StruckAt > EvidenceMilliseconds);
+        CanSubstitute(server) && PointsOf(server.ScoreOf(ScoreKind.All), now) < FailurePoints;
 
     /// <summary>Called when a server has been chosen by its rank.</summary>
     public void OnSelected(ServerRecord server, TrialUse use, long now)
@@ -159,10 +160,9 @@ internal sealed class FailoverPolicy
         if (status >= 400)
             return;
         _classes.OnSuccess(attempt.Class, now);
-        server.SucceededAt = now;
-        if (server.Score is > 0 and var score)
-            server.Score = score - 1;
-        if (server.Fault == ServerFault.Errors)
+        server.ScoreOf(ScoreKind.All).OnSuccess(now);
+        server.ScoreOf(KindOf(attempt)).OnSuccess(now);
+        if (server.FailsWrites ? attempt.IsWrite : server.Fault == ServerFault.Errors)
             PassTrial(attempt, now);
     }
 
@@ -206,7 +206,7 @@ internal sealed class FailoverPolicy
         lock (_lock)
         {
             var isLong = server.Silence.IsSilent && now - server.Silence.ProbedAt >= UnresponsiveMilliseconds;
-            if (isLong && (server.Fault == ServerFault.Unresponsive || FindBetterThan(server, now) is not null))
+            if (isLong && (server.Fault == ServerFault.Unresponsive || FindBetterThan(server, ScoreKind.All, now) is not null))
                 Suspect(server, ServerFault.Unresponsive, now);
         }
     }
@@ -217,13 +217,27 @@ internal sealed class FailoverPolicy
         ClearIf(server, ServerFault.Unresponsive);
     }
 
-    private static bool DoesWell(ServerRecord server, long now) =>
-        HasNoRecentFailure(server, now) && now - server.SucceededAt < EvidenceMilliseconds;
+    private static ScoreKind KindOf(in Attempt attempt) => attempt.IsWrite ? ScoreKind.Writes : ScoreKind.Reads;
+
+    private static int PointsOf(in FailureScore score, long now) => now - score.StruckAt > EvidenceMilliseconds ? 0 : score.Points;
+
+    private static void AddPoints(ref FailureScore score, int points, long now)
+    {
+        score.Points = Math.Min(PointsOf(score, now) + points, MaxScore);
+        score.StruckAt = now;
+    }
+
+    private static bool DoesWell(ServerRecord server, ScoreKind kind, long now) =>
+        HasNoRecentFailure(server, now)
+        && PointsOf(server.ScoreOf(kind), now) < FailurePoints
+        && now - server.ScoreOf(kind).SucceededAt < EvidenceMilliseconds;
 
     private bool IsTrialDue(ServerRecord server, TrialUse use, long now)
     {
         if (use == TrialUse.Never || now < server.NextTrial || server.Silence.IsSilent)
             return false;
+        if (server is { FailsWrites: true, Fault: ServerFault.Errors })
+            return use == TrialUse.Write && now - server.EvidenceAt >= UnsafeTrialDelayMilliseconds;
         return use == TrialUse.Safe
             || server.Fault == ServerFault.Unreachable
             || now - Math.Max(_safeRequestAt, server.EvidenceAt) >= UnsafeTrialDelayMilliseconds;
@@ -234,11 +248,16 @@ internal sealed class FailoverPolicy
         lock (_lock)
         {
             var server = attempt.Server;
-            if (server.Fault != ServerFault.Errors || attempt.SentAt <= server.EvidenceAt)
+            if (attempt.SentAt <= server.EvidenceAt)
                 return;
-            server.NextTrial = now;
-            if (--server.TrialsLeft == 0)
-                Clear(server);
+            if (server.Fault == ServerFault.Errors)
+            {
+                server.NextTrial = now;
+                if (--server.TrialsLeft == 0)
+                    Clear(server);
+            }
+
+            server.FailsWrites &= server.Fault != ServerFault.None;
         }
     }
 
@@ -247,24 +266,43 @@ internal sealed class FailoverPolicy
         lock (_lock)
         {
             var server = attempt.Server;
-            server.Score = Math.Min((now - server.StruckAt > EvidenceMilliseconds ? 0 : server.Score) + points, MaxScore);
-            server.StruckAt = now;
-            if (FindBetterThan(server, now) is not { } better)
+            var kind = KindOf(attempt);
+            AddPoints(ref server.ScoreOf(ScoreKind.All), points, now);
+
+            // Few successes may offset these points. So they need a success since the last failure, which a URL that has just
+            // broken on all servers does not have.
+            var worksElsewhere = _classes.Works(attempt.Class, now)
+                && _classes.HasSucceededSince(attempt.Class, server.ScoreOf(kind).StruckAt);
+            if (worksElsewhere)
+                AddPoints(ref server.ScoreOf(kind), points, now);
+            if (FindBetterThan(server, ScoreKind.All, now) is null)
                 return;
-            var limit = now - better.StruckAt > EvidenceMilliseconds ? SuspectScore : MaxScore;
+
+            var failsKind = worksElsewhere && ((attempt.IsWrite && server.FailsWrites) || IsOverLimit(server, kind, now));
             var hasFailedTrial = server.Fault == ServerFault.Errors && attempt.SentAt > server.EvidenceAt;
-            if (hasFailedTrial || (server.Fault == ServerFault.None && server.Score >= limit))
+            if (hasFailedTrial || (server.Fault == ServerFault.None && (failsKind || IsOverLimit(server, ScoreKind.All, now))))
                 Suspect(server, ServerFault.Errors, now);
+
+            // A server that also fails reads can show its recovery with reads, which costs no client a write.
+            var reads = server.ScoreOf(ScoreKind.Reads);
+            if (failsKind && attempt.IsWrite && server.Fault == ServerFault.Errors && reads.SucceededAt >= reads.StruckAt)
+                server.FailsWrites = true;
         }
     }
 
+    private bool IsOverLimit(ServerRecord server, ScoreKind kind, long now) =>
+        FindBetterThan(server, kind, now) is { } better
+        && server.ScoreOf(kind).Points >= (now - better.ScoreOf(kind).StruckAt > EvidenceMilliseconds ? SuspectScore : MaxScore);
+
     /// <summary>Returns the other server that has done well for the longest time, or null if none does well.</summary>
-    private ServerRecord? FindBetterThan(ServerRecord server, long now)
+    private ServerRecord? FindBetterThan(ServerRecord server, ScoreKind kind, long now)
     {
         ServerRecord? best = null;
         foreach (var other in _active)
         {
-            if (other != server && DoesWell(other, now) && (best is null || other.StruckAt < best.StruckAt))
+            if (other == server || !DoesWell(other, kind, now))
+                continue;
+            if (best is null || other.ScoreOf(kind).StruckAt < best.ScoreOf(kind).StruckAt)
                 best = other;
         }
 
@@ -278,7 +316,7 @@ internal sealed class FailoverPolicy
         server.EvidenceAt = now;
         server.NextTrial = now + server.Backoff;
         server.TrialsLeft = TrialsToClear;
-        server.Score = Math.Min(server.Score, SuspectScore);
+        server.LimitScores(SuspectScore);
         if (server.Fault == ServerFault.None)
         {
             server.Suspicions++;

@@ -59,10 +59,14 @@ internal sealed class RequestClasses
     /// <summary>True if the class has recently succeeded and is not broken, so that a failure says something about the server.</summary>
     public bool Works(uint tag, long now) => now < Find(tag).WorksUntil && !IsBroken(tag, now);
 
+    public bool HasSucceededSince(uint tag, long time) => Find(tag).SucceededAt >= time;
+
     public void OnSuccess(uint tag, long now)
     {
         ref var entry = ref Claim(tag);
-        // Writing only about once a second keeps the entry in the caches of all processors.
+        // Writing only on a change keeps the entry in the caches of all processors.
+        if (entry.SucceededAt != now)
+            entry.SucceededAt = now;
         if (entry.WorksUntil < now + WorksMilliseconds - 1000)
             entry.WorksUntil = now + WorksMilliseconds;
     }
@@ -86,6 +90,7 @@ internal sealed class RequestClasses
     private struct Entry
     {
         public uint Tag;
+        public long SucceededAt;
         public long WorksUntil;
         public long BrokenUntil;
     }

@@ -29,4 +29,7 @@ internal enum TrialUse
 
     /// <summary>Its client would see the failure, unless it is a failure to connect.</summary>
     Unsafe,
+
+    /// <summary>Like <see cref="Unsafe"/>, and its method may change data.</summary>
+    Write,
 }

@@ -11,6 +11,10 @@ internal sealed class ServerRecord
     /// <summary>A time before all others, from which differences do not overflow.</summary>
     public const long Never = long.MinValue / 2;
 
+    private FailureScore _all = new();
+    private FailureScore _reads = new();
+    private FailureScore _writes = new();
+
     /// <summary>Why the server is a suspect; <see cref="ServerFault.None"/> if it is trusted.</summary>
     public ServerFault Fault { get; set; }
 
@@ -20,12 +24,8 @@ internal sealed class ServerRecord
     /// <summary>How often the server has become a suspect.</summary>
     public long Suspicions { get; set; }
 
-    /// <summary>Rises with each failed request, and falls with each good response.</summary>
-    public int Score { get; set; }
-
-    public long StruckAt { get; set; } = Never;
-
-    public long SucceededAt { get; set; } = Never;
+    /// <summary>True from a suspicion that writes have raised until writes succeed, even if the suspicion lapses meanwhile.</summary>
+    public bool FailsWrites { get; set; }
 
     /// <summary>The class of the last request that failed.</summary>
     public uint FailedClass { get; set; }
@@ -47,4 +47,18 @@ internal sealed class ServerRecord
 
     /// <summary>The successes that would clear the suspicion.</summary>
     public int TrialsLeft { get; set; }
+
+    public ref FailureScore ScoreOf(ScoreKind kind)
+    {
+        if (kind == ScoreKind.All)
+            return ref _all;
+        return ref kind == ScoreKind.Reads ? ref _reads : ref _writes;
+    }
+
+    public void LimitScores(int max)
+    {
+        _all.Points = Math.Min(_all.Points, max);
+        _reads.Points = Math.Min(_reads.Points, max);
+        _writes.Points = Math.Min(_writes.Points, max);
+    }
 }
