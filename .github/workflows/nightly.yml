@@ -35,6 +35,7 @@ jobs:
           HA_FILE_SEEDS: 160
           HA_PAIR_SEEDS: 1000
           HA_STATUS_SEEDS: 500
+          HA_CANARY_SEEDS: 1000
           HA_CROWD_SEEDS: 70
           HA_PRIORITY_SEEDS: 500
           HA_BALANCE_SEEDS: 50

@@ -1,6 +1,7 @@
 ---
 # ansible-playbook haactors.cluster.deploy -e haactors_group=lb -e haactors_servers=web -e haactors_tasks=release.yml
 # haactors_server is a server's HOST or HOST:PORT as haactors server show lists it. The default is its address in the inventory.
+# haactors_canary=true returns each server as a canary, and ends the play unless it passes.
 
 # Ansible would skip the next play, and exit with 0.
 - name: Check the group of the servers
@@ -28,6 +29,11 @@
       ansible.builtin.fail:
         msg: "haactors_group = {{ haactors_group | default('haactors') }}: must name the inventory group of the nodes. Nothing was changed."
       when: haactors_via is not defined and haactors_nodes | length == 0
+
+    - name: Refuse options for a canary without one
+      ansible.builtin.fail:
+        msg: haactors_canary_options needs haactors_canary=true. Nothing was changed.
+      when: haactors_canary_options is defined and not haactors_canary | default(false) | bool
 
     - name: Refuse a missing file of tasks
       ansible.builtin.fail:
@@ -69,10 +75,11 @@
               The tasks have failed.
               {{ '' if ansible_check_mode else haactors_target ~ ' stays drained until a run succeeds, or until haactors server undrain.' }}
 
-    - name: Undrain the server and wait until it passes its health checks
+    - name: Return the server to service, and wait for its health checks or its verdict as a canary
       haactors.cluster.server_drain:
         server: "{{ haactors_target }}"
-        state: ready
+        state: "{{ 'canary' if haactors_canary | default(false) | bool else 'ready' }}"
+        canary_options: "{{ haactors_canary_options | default(omit) }}"
       delegate_to: "{{ haactors_node }}"
       become: true
 

@@ -2,6 +2,7 @@ using HaActors.Actors.Acme;
 using HaActors.Actors.Admin;
 using HaActors.Actors.Alerts;
 using HaActors.Actors.Barrier;
+using HaActors.Actors.Canaries;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Commands;
 using HaActors.Actors.Common;
@@ -260,6 +261,10 @@ internal static class NodeActors
 
         yield return new ChildSpec("diagnosis", settings => DiagnosisActor.Props(Replication(settings), services.DataPlane, active))
             .Handles<IDiagnosisQuery>()
+            .Receives<ClusterSnapshot>();
+
+        yield return new ChildSpec("canaries", _ => CanaryActor.Props(active, services.Intent, services.DataPlane))
+            .Handles<ICanaryQuery>()
             .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec("purges", settings => PurgeActor.Props(Replication(settings), services.Purges, services.DataPlane))

@@ -82,6 +82,9 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers
                 _reload.OnServerSourcesChanged();
                 _children.Route(message);
                 break;
+            case CanaryMessages.LeasesChanged changed:
+                _reload.OnLeasesChanged(changed.Leases);
+                break;
             case ChildRecovery.RecoveryDue due:
                 _recovery.OnDue(due);
                 break;

@@ -44,9 +44,10 @@ internal static class ConfigSchema
         new("servers", BackendBlocks) { DefaultsKey = "server-defaults", DefiningKeys = ["address"] };
 
     public static readonly EntryKind UserLists =
-        new("userlists", "ha") { DefiningKeys = ["users", "file"], OnlyPublicKey = "file", AllowsDuplicates = true };
+        new("userlists", "ha") { DefiningKeys = ["users", "file"], PublicKeys = ["file"], AllowsDuplicates = true };
 
-    public static readonly EntryKind ApiTokens = new("tokens", "ha.admin.http") { OnlyPublicKey = "level", AllowsDuplicates = true };
+    public static readonly EntryKind ApiTokens =
+        new("tokens", "ha.admin.http") { PublicKeys = ["level", "sites", "services"], AllowsDuplicates = true };
 
     public static readonly EntryKind AlertTargets =
         new("targets", "ha.alerts") { DefiningKeys = ["mail", "webhook", "ntfy", "pagerduty", "program"] };
@@ -117,7 +118,7 @@ internal static class ConfigSchema
     public static bool IsSecret(string[] path) => path[^1] is "auth" or "viewers" or "body" or "agent-send"
         || path is ["ha", "alerts", "smtp" or "webhook" or "ntfy" or "ping" or "pagerduty", ..] or [.., "php-env" or "fastcgi-env", _]
         || path is ["ha", "alerts", "targets", ..] and not [_, _, _, _, "mail" or "program" or "script-user" or "min-level" or "sites"]
-        || Array.Exists(Entries, kind => kind.OnlyPublicKey is { } shown && path[^1] != shown && kind.DepthIn([.. path, ""]) > 0);
+        || Array.Exists(Entries, kind => kind.PublicKeys?.Contains(path[^1]) == false && kind.DepthIn([.. path, ""]) > 0);
 
     /// <summary>True if the key is the name of a header that a site sets.</summary>
     public static bool IsSiteHeader(string[] path) =>

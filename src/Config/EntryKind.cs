@@ -28,7 +28,7 @@ internal sealed class EntryKind(string key, params string[] parents)
     public string[] DefiningKeys { get; init; } = [];
 
     /// <summary>If set, all other keys of an entry are secrets, so that a secret under a wrong key is hidden too.</summary>
-    public string? OnlyPublicKey { get; init; }
+    public string[]? PublicKeys { get; init; }
 
     /// <summary>Returns the number of names in the path of the entry that contains this path, or 0 if there is none.</summary>
     public int DepthIn(ReadOnlySpan<string> path)

@@ -40,6 +40,8 @@ internal static class CommandLine
         }
 
         var open = GetPositionalArguments(command).Intersect(unset).ToList();
+        while (open is [.., { Multiple: true } last] && open.Count < positional.Count)
+            open.Add(last);
         if (positional.Count > open.Count)
             throw new FormatException($"Unexpected argument '{positional[open.Count]}'. Put a -switch before it, or see --help.");
         return [.. pairs, .. open.Zip(positional).SelectMany(each => new[] { each.First.Switches[0], each.Second })];

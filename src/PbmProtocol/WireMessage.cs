@@ -81,6 +81,10 @@ public sealed record Answer(string Text, bool Final, AnswerKind Kind) : WireMess
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? IsUnchanged { get; init; }
 
+    /// <summary>Replaces the exit status of a failure. Older clients ignore it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? ExitStatus { get; init; }
+
     /// <summary>The cells of the text, if it is a table and the client has asked for them.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TextTable? Table { get; init; }

@@ -11,10 +11,16 @@ options:
     type: str
     required: true
   state:
-    description: C(drained) waits for the server's sessions. C(ready) waits until it passes its health checks.
+    description:
+      - C(drained) waits for the server's sessions. C(ready) waits until it passes its health checks.
+      - C(canary) returns a drained server to service in steps, and fails unless it does as well as the others.
     type: str
-    choices: [drained, ready]
+    choices: [drained, ready, canary]
     required: true
+  canary_options:
+    description: Options of C(haactors server canary), without their dashes. Only for I(state=canary).
+    type: dict
+    default: {}
   allow_outage:
     description: Also drains the last usable server of a backend.
     type: bool
@@ -31,6 +37,7 @@ EXAMPLES = """
 
 RETURN = """
 was_drained: { description: Whether the server had a drain before., returned: success, type: bool }
+verdict: { description: "passed, failed or too-little-traffic.", returned: if a canary has a verdict, type: str }
 """
 
 import ipaddress
@@ -79,15 +86,28 @@ def wait_for_health(module, node, server):
         module.fail_json(msg=f"{server} is undrained, but not healthy after {HEALTH_WAIT_SECONDS} s: {reason}.")
 
 
+def run_canary(module, node, target):
+    options = [f"--{name.replace('_', '-')}={value}" for name, value in module.params["canary_options"].items()]
+    result = node.change(["server", "canary", target, *options])
+    figures = {key: result[key] for key in ("verdict", "canary") if key in result}
+    if not result["ok"]:
+        module.fail_json(msg=result["message"], **figures)
+    module.exit_json(changed=True, was_drained=True, msg=result["message"], **figures)
+
+
 def main():
     module = AnsibleModule(
         argument_spec={
             "server": {"type": "str", "required": True},
-            "state": {"type": "str", "choices": ["drained", "ready"], "required": True},
+            "state": {"type": "str", "choices": ["drained", "ready", "canary"], "required": True},
+            "canary_options": {"type": "dict", "default": {}},
             "allow_outage": {"type": "bool", "default": False},
         },
         supports_check_mode=True)
     node, server, drains = Node(module), module.params["server"], module.params["state"] == "drained"
+    is_canary = module.params["state"] == "canary"
+    if module.params["canary_options"] and not is_canary:
+        module.fail_json(msg="canary_options needs state: canary. In the playbook, set haactors_canary=true.")
     rows = node.show("lb", "show")
     if rows is None:
         module.fail_json(msg=f"The node does not list its servers: {node.run(['lb', 'show'])[2].strip()}. Set haactors_via to another.")
@@ -106,6 +126,8 @@ def main():
         # The node knows only its own spelling. A host stands for all its ports, also for those that a deployment adds.
         listed = own[0]["address"]
         target = listed if split(server)[1] else listed.rpartition(":")[0].strip("[]")
+        if is_canary:
+            run_canary(module, node, target)
         status, output, errors = node.run(["server", "drain", target, "--wait"] if drains else ["server", "undrain", target])
         if status != 0:
             consequence = f" {server} may stay drained; see haactors server show." if drains else ""

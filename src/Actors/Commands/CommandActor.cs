@@ -40,6 +40,8 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
         Receive<AdminMessages.ForgetSelf>(_ => Execute(Commands.ForgetSelf()));
         Receive<AdminMessages.SetServer>(set => ExecuteOnWorkers(Commands.SetServer(set)));
         Receive<ServerMessages.DrainAddress>(drain => ExecuteOnWorkers(Commands.DrainAddress(drain)));
+        Receive<CanaryMessages.Mark>(mark => ExecuteOnWorkers(Commands.MarkCanaries(mark)));
+        Receive<CanaryMessages.Promote>(promote => ExecuteOnWorkers(Commands.PromoteCanaries(promote)));
         Receive<ServerMessages.AddServer>(add => ExecuteOnWorkers(Commands.EnforceEntryLimit(Servers.Add(add))));
         Receive<ServerMessages.SetAddress>(set => ExecuteOnWorkers(Servers.SetAddress(set)));
         Receive<ServerMessages.RemoveServer>(remove => ExecuteOnWorkers(Servers.Remove(remove)));

@@ -172,7 +172,8 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
             return;
 
         _memory.Current = before.Merge(newer);
-        LogChanges([.. newer.Where(entry => entry.Kind != IntentKey.DrillPin && entry.Value != before.ValueOf(entry.Key))]);
+        LogChanges([.. newer.Where(entry => entry.Kind is not (IntentKey.DrillPin or IntentKey.Canary)
+            && entry.Value != before.ValueOf(entry.Key))]);
         foreach (var winner in newer)
         {
             if (before.Entries.TryGetValue(winner.Key, out var loser) && winner.ConflictsWith(loser))

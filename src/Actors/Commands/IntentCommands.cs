@@ -29,6 +29,8 @@ internal sealed record IntentCommand(ImmutableArray<IntentValue> Values, Func<Op
 /// <summary>Translates operator commands into changes to the replicated operator state. Has no side effects.</summary>
 internal sealed class IntentCommands(NodeConfiguration settings, ClusterSnapshot snapshot)
 {
+    private CanaryMarks Marks => new(settings, snapshot.Intent);
+
     public IntentCommand Move(string vip, string node)
     {
         var isThere = settings.Vips.Any(each => each.Name == vip && !each.Preempt) && snapshot.Owners().GetValueOrDefault(vip) == node;
@@ -136,8 +138,9 @@ internal sealed class IntentCommands(NodeConfiguration settings, ClusterSnapshot
             { } state when isForAddress && state != AdminState.Maint => AddressValues(command.Backend, changed, state),
             { } state => changed.Select(each => ServerValue(each.Backend, each.Server, state)),
         };
-        var weights = changed.SelectMany(each => OperatorIntent.ServerValues(each.Backend, each.Server.Name, null, command.Weight));
-        return new IntentCommand([.. states, .. weights], intent => string.Join('\n', Describe(servers, intent)));
+        var weights = command.Weight is { } weight ? WeightValues(isForAddress ? command.Backend : null, changed, weight) : [];
+        return new IntentCommand(
+            [.. states, .. weights, .. Marks.OnNewState(changed, command.State)], intent => string.Join('\n', Describe(servers, intent)));
     }
 
     public IntentCommand DrainAddress(ServerMessages.DrainAddress command)
@@ -147,19 +150,41 @@ internal sealed class IntentCommands(NodeConfiguration settings, ClusterSnapshot
         if (!isUndo && TrafficCommandValidator.Validate(settings, command) is { } refusal)
             return IntentCommand.Refused(refusal);
 
-        var servers = WithoutFollowers(ServiceMap.Of(settings).SelectAddress(command.Address));
+        var servers = WithoutFollowers(ServiceMap.Of(settings).SelectAddress(command.Address, command.OnlyBackends));
         var state = command.Drain ? AdminState.Drain : AdminState.Ready;
-        var values = AddressValues(command.Address, servers.FindAll(each => StateOf(each) != AdminState.Maint), state).ToList();
-        // The mark has the subject and the earliest stamp of the address's state, so the nodes receive both together.
-        var grace = values[0] with { Key = values[0].Key with { Kind = IntentKey.AddressGrace } };
-        var map = ServiceMap.Of(settings);
-        if (command.HasGrace && servers.Exists(each => map.FindBackend(each.Backend)!.RoleOf(each.Server)?.NeedsWrites == true))
-            values.Add(grace);
-        else if (snapshot.Intent.ValueOf(grace.Key).Length > 0)
-            values.Add(new IntentValue(grace.Key, ""));
+        var changed = servers.FindAll(each => StateOf(each) != AdminState.Maint);
+        List<IntentValue> values = [];
+        if (command.OnlyBackends is null)
+            AddWithGrace([.. AddressValues(command.Address, changed, state)], servers);
+        else
+            changed.ForEach(each => AddWithGrace([ServerValue(each.Backend, each.Server, state)], [each]));
         return new IntentCommand(
-            [.. values],
+            [.. values, .. Marks.OnNewState(changed, state)],
             intent => string.Join('\n', Describe(servers, intent).DefaultIfEmpty($"{command.Address}: {state.ToKeyword()}")));
+
+        void AddWithGrace(List<IntentValue> states, List<(string Backend, ServerSettings Server)> affected)
+        {
+            values.AddRange(states);
+            // The mark has the subject and the earliest stamp of the state, so the nodes receive both together.
+            var grace = states[0] with { Key = states[0].Key with { Kind = IntentKey.AddressGrace } };
+            var map = ServiceMap.Of(settings);
+            if (command.HasGrace && affected.Exists(each => map.FindBackend(each.Backend)!.RoleOf(each.Server)?.NeedsWrites == true))
+                values.Add(grace);
+            else if (snapshot.Intent.ValueOf(grace.Key).Length > 0)
+                values.Add(new IntentValue(grace.Key, ""));
+        }
+    }
+
+    public IntentCommand MarkCanaries(CanaryMessages.Mark command) => command.Servers.All(Marks.IsDrained)
+        ? new IntentCommand([.. command.Servers.Select(server => new IntentValue(CanaryMarks.KeyOf(server), command.Run))], _ => "")
+        : IntentCommand.Refused("another command has just changed the servers");
+
+    public IntentCommand PromoteCanaries(CanaryMessages.Promote command)
+    {
+        if (!Marks.AreIntact(command.Run, command.Servers))
+            return IntentCommand.Refused("another command has just changed the servers");
+        var values = command.Undrains.SelectMany(undrain => DrainAddress(undrain).Values);
+        return new IntentCommand([.. values.OrderByDescending(value => value.MinStamp).DistinctBy(value => value.Key)], _ => "");
     }
 
     public IntentCommand SetFrontend(AdminMessages.SetFrontend command)
@@ -197,6 +222,21 @@ internal sealed class IntentCommands(NodeConfiguration settings, ClusterSnapshot
         state.ToKeyword(),
         MinStamp: new AddressStates(settings, snapshot.Intent).FindLatest(backend, server)?.Stamp + 1 ?? 0);
 
+    /// <summary>Sets the weight of each server, and of the address for the servers that get it later.</summary>
+    /// <param name="address">Null for a command that names a backend or a site.</param>
+    private List<IntentValue> WeightValues(string? address, List<(string Backend, ServerSettings Server)> servers, int weight)
+    {
+        var intent = snapshot.Intent;
+        var values = servers.SelectMany(each => OperatorIntent.ServerValues(each.Backend, each.Server.Name, null, weight)).ToList();
+        if (address is not null && values is [var first, ..])
+            values.Add(first with { Key = AddressStates.KeyOf(address) with { Kind = IntentKey.AddressWeight } });
+
+        // The stamps order the commands for a server and for its address, even if this node's clock is behind.
+        var states = new AddressStates(settings, intent);
+        var latest = servers.Select(each => states.FindLatestWeight(each.Backend, each.Server)).Max(entry => entry?.Stamp);
+        return values.ConvertAll(value => value with { MinStamp = latest + 1 ?? 0 });
+    }
+
     /// <summary>Sets the state of an address, and of those of its servers that have an entry of their own.</summary>
     private IEnumerable<IntentValue> AddressValues(string address, List<(string Backend, ServerSettings Server)> servers, AdminState state)
     {
@@ -222,13 +262,15 @@ internal sealed class IntentCommands(NodeConfiguration settings, ClusterSnapshot
     {
         var map = ServiceMap.Of(settings);
         var states = new AddressStates(settings, intent);
+        var weights = states.ToOverrides();
         return from each in servers
                let set = intent.Overrides.Entries.GetValueOrDefault((each.Backend, each.Server.Name))
+               let weight = weights.WeightOf(each.Backend, each.Server.Name, TrafficOverride.AsConfigured)
                let state = states.FindLatest(each.Backend, each.Server) is null
                    ? set?.State ?? TrafficOverride.NoState
                    : states.StateOf(each.Backend, each.Server).ToKeyword()
                let ofNode = states.IsDrainedWithNode(each.Backend, each.Server) ? $", but drained with node {each.Server.Node}" : ""
-               let values = $"{state}{ofNode}{(set?.Weight >= 0 ? $", weight {set.Weight}" : "")}"
+               let values = $"{state}{ofNode}{(weight >= 0 ? $", weight {weight}" : "")}"
                let isAddress = each.Server.Title != each.Server.Name
                let name = isAddress ? each.Server.Address : map.Describe(each.Backend, each.Server.Name)
                group map.TitleOf(each.Backend) by (Line: $"{name}: {values}", isAddress) into same

@@ -68,11 +68,13 @@ internal sealed class IntentPruner(TimeProvider time)
 
     private static IEnumerable<IntentKey> FindVanishedAddresses(NodeConfiguration settings, OperatorIntent intent)
     {
-        if (intent.Addresses.IsEmpty || settings.Backends.Any(backend => backend.IsDiscoveryPending))
+        var entries = intent.Addresses.AddRange(intent.AddressWeights);
+        if (entries.IsEmpty || settings.Backends.Any(backend => backend.IsDiscoveryPending))
             return [];
 
-        var inUse = settings.Backends.SelectMany(backend => backend.Servers).SelectMany(AddressStates.KeysOf);
-        return intent.Addresses.Select(entry => entry.Key).Except(inUse);
+        var inUse = settings.Backends.SelectMany(backend => backend.Servers).SelectMany(AddressStates.KeysOf)
+            .Select(key => key.Subject).ToHashSet();
+        return entries.Where(entry => !inUse.Contains(entry.Subject)).Select(entry => entry.Key);
     }
 
     private bool IsUnused(IntentEntry entry) => entry.Value.Length == 0 || _vanishedAt.ContainsKey(entry.Key);

@@ -25,12 +25,19 @@ internal sealed class ServerCommands(NodeConfiguration configured, NodeConfigura
             return IntentCommand.Refused(error);
 
         // A new server must not inherit the state and weight of an earlier server of the same name.
-        var stale = IsAdded(backend, name) ? [] : BuildUnsetValues(backend, name, IntentKey.ServerState, IntentKey.ServerWeight);
+        var stale = IsAdded(backend, name)
+            ? []
+            : BuildUnsetValues(backend, name, IntentKey.ServerState, IntentKey.ServerWeight, IntentKey.Canary);
+        var server = command.Server.ToSettings(settings.ServerDefaults);
+        // A weight that is given with the server is later than that of its address.
+        if (command.Server.Weight is not null && new AddressStates(effective, intent).FindLatestWeight(backend, server) is { } inherited)
+            stale = stale.Insert(0, new IntentValue(CreateKey(IntentKey.ServerWeight, backend, name), "", inherited.Stamp + 1));
         IntentValue[] values =
         [
             new(CreateKey(IntentKey.AddedServer, backend, name), command.Server.ToString()),
             .. OperatorIntent.ServerValues(backend, name, command.State?.ToKeyword(), null),
             .. stale,
+            .. new CanaryMarks(effective, intent).OnNewState([(backend, server)], command.State),
         ];
         return new IntentCommand([.. values.DistinctBy(value => value.Key)], _ => $"Backend {backend} now has server {command.Server}");
     }
@@ -42,7 +49,7 @@ internal sealed class ServerCommands(NodeConfiguration configured, NodeConfigura
             return IntentCommand.Refused($"{backend}/{name} was not removed, because a later command has changed it.");
 
         var all = BuildUnsetValues(
-            backend, name, IntentKey.AddedServer, IntentKey.ServerState, IntentKey.ServerWeight, IntentKey.ServerAddress);
+            backend, name, IntentKey.AddedServer, IntentKey.ServerState, IntentKey.ServerWeight, IntentKey.ServerAddress, IntentKey.Canary);
         if (IsAdded(backend, name))
             return new IntentCommand(all, _ => $"Removed {backend}/{name}");
         if (Find(effective, backend, name) is null && !all.IsEmpty)

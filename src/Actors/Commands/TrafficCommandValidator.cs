@@ -1,6 +1,7 @@
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Net.Discovery;
 using HaActors.Net.Model;
 
 namespace HaActors.Actors.Commands;
@@ -43,11 +44,23 @@ internal static class TrafficCommandValidator
     }
 
     /// <summary>Returns the error, or null if the command is valid.</summary>
-    public static string? Validate(NodeConfiguration settings, ServerMessages.DrainAddress command) =>
-        ServiceMap.Of(settings).SelectAddress(command.Address).Count > 0
-            ? null
-            : $"no server has the address or host {command.Address}; available: "
-                + List(settings.Backends.SelectMany(backend => backend.Servers, (_, server) => server.Address));
+    public static string? Validate(NodeConfiguration settings, ServerMessages.DrainAddress command)
+    {
+        var address = command.Address;
+        if (ServiceMap.Of(settings).SelectAddress(address, command.OnlyBackends).Count > 0)
+            return null;
+        if (command.IsNew)
+        {
+            // Any other spelling would not match the server later.
+            var isValid = new[] { address, $"{address}:1" }.Any(text => text.Equals(
+                ServerEntry.TryParse(text)?.Address, StringComparison.OrdinalIgnoreCase));
+            return isValid ? null : $"{address}: must be HOST:PORT or HOST, with an IPv6 address in brackets and in its shortest form";
+        }
+
+        var advice = command.Drain ? ". To drain a server before you add it, use --new" : "";
+        return $"no server has the address or host {address}; available: "
+            + List(settings.Backends.SelectMany(backend => backend.Servers, (_, server) => server.Address)) + advice;
+    }
 
     private static string List(IEnumerable<string> names) => NameList.Format(names, MaxNames);
 }

@@ -38,6 +38,7 @@ public sealed class ReportSources(
             Absent = picture.Absent.Entries.IsEmpty ? null : [.. picture.Absent.Entries.Values],
             Leader = picture.View.Leader?.ToString() ?? "",
             Release = Release,
+            HasCanaries = true,
             IntentDigest = picture.Intent.Digest,
             Foreign = facts.ExternalMasters(outside.VacantSeeds),
             Seats = spread.Members is { IsEmpty: false } seats ? seats : null,

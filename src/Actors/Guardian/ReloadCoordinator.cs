@@ -16,6 +16,7 @@ internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings set
 {
     private readonly List<IActorRef> _startRequesters = [];
     private GuardianMessages.StartResult? _startResult;
+    private ImmutableArray<CanaryShare> _leases = [];
     private IActorRef? _requester;
     private NodeConfiguration? _previous;     // until the data plane has replied to a reload
     private string? _rejection;             // while the previous settings are restored
@@ -91,6 +92,14 @@ internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings set
         PublishOverrides(overrides);
     }
 
+    public void OnLeasesChanged(ImmutableArray<CanaryShare> leases)
+    {
+        if (leases.SequenceEqual(_leases))
+            return;
+        _leases = leases;
+        OnServerSourcesChanged();
+    }
+
     private void Activate(NodeConfiguration next)
     {
         _startResult = null;
@@ -113,6 +122,7 @@ internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings set
     {
         var intent = services.Intent.Current;
         settings.Effective = EffectiveServers.Compute(settings.Current, intent, services.Discovered);
-        services.Overrides.Last = new AddressStates(settings.Effective, intent).ToOverrides();
+        var overrides = new AddressStates(settings.Effective, intent).ToOverrides();
+        services.Overrides.Last = new CanaryMarks(settings.Effective, intent).Apply(overrides, _leases);
     }
 }

@@ -1,11 +1,12 @@
+using System.Globalization;
 using HaActors.Actors.Model;
 using HaActors.Net.Model;
 
 namespace HaActors.Actors.Intent;
 
 /// <summary>
-/// Applies the states of addresses and hosts to the servers that have them. Of the commands for a server, its address and its host, the
-/// latest decides, except that a server stays in maintenance. Pure.
+/// Applies the states and weights of addresses and hosts to the servers that have them. Of the commands for a server, its address and its
+/// host, the latest decides, except that a server stays in maintenance. Pure.
 /// </summary>
 /// <param name="settings">The effective settings.</param>
 internal sealed class AddressStates(NodeConfiguration settings, OperatorIntent intent)
@@ -23,9 +24,34 @@ internal sealed class AddressStates(NodeConfiguration settings, OperatorIntent i
     public AdminState StateOf(string backend, ServerSettings server) =>
         AdminStates.Parse(FindDeciding(backend, server)?.Value) ?? OwnStateOf(backend, server);
 
-    /// <summary>Returns the overrides with an entry for each server whose state comes from its address or its node.</summary>
-    public OverrideTable ToOverrides() => new(intent.Overrides.Entries.SetItems(
-        from each in FindOverridden().Concat(FindDrainedWithNode()).Concat(FindDrainedWithGrace())
+    /// <summary>Returns the overrides, with the states and weights that servers get from their addresses or nodes.</summary>
+    public OverrideTable ToOverrides()
+    {
+        var states = WithStates().Entries;
+        return new(states.SetItems(
+            from backend in intent.AddressWeights.IsEmpty ? [] : settings.Backends
+            where backend.Balance != BalanceAlgorithm.User
+            from server in backend.Servers
+            let weight = FindLatestWeight(backend.Name, server)
+            where weight is { Value.Length: > 0, HasValidValue: true } && !FollowsSite(backend.Name, server)
+            let entry = states.GetValueOrDefault((backend.Name, server.Name))
+                ?? new TrafficOverride(backend.Name, server.Name, TrafficOverride.NoState, 0, weight.Stamp, weight.Node)
+            select KeyValuePair.Create(entry.Key, entry with { Weight = int.Parse(weight.Value, CultureInfo.InvariantCulture) })));
+    }
+
+    /// <summary>Returns the latest weight of a server's address or host, or null if it has none or its own is no older.</summary>
+    public IntentEntry? FindLatestWeight(string backend, ServerSettings server)
+    {
+        // A tombstone counts too, because it restores the configured weight.
+        var latest = KeysOf(server).Select(FindWeight).MaxBy(entry => entry?.Stamp);
+        var own = intent.Entries.GetValueOrDefault(OwnKeyOf(backend, server) with { Kind = IntentKey.ServerWeight });
+        return own?.Stamp >= latest?.Stamp ? null : latest;
+
+        IntentEntry? FindWeight(IntentKey key) => intent.Entries.GetValueOrDefault(key with { Kind = IntentKey.AddressWeight });
+    }
+
+    private OverrideTable WithStates() => new(intent.Overrides.Entries.SetItems(
+        from each in FindOverridden().Concat(FindDrainedWithNode()).Concat(FindDrainedWithGrace()).Concat(FindOwnGraces())
         let weight = intent.Overrides.WeightOf(each.Backend, each.Server.Name, TrafficOverride.AsConfigured)
         let entry = new TrafficOverride(each.Backend, each.Server.Name, each.By.Value, weight, each.By.Stamp, each.By.Node)
         {
@@ -69,6 +95,15 @@ internal sealed class AddressStates(NodeConfiguration settings, OperatorIntent i
         where KeysOf(server).Contains(drain.Key) && StateOf(backend.Name, server) == AdminState.Drain
         where !(Find(OwnKeyOf(backend.Name, server))?.Stamp > grace.Stamp)
         select (backend.Name, server, grace);
+
+    private IEnumerable<(string Backend, ServerSettings Server, IntentEntry By)> FindOwnGraces() =>
+        from grace in intent.Entries.Values
+        where grace is { Kind: IntentKey.AddressGrace, Value.Length: > 0 }
+        where Find(grace.Key with { Kind = IntentKey.ServerState })?.Stamp <= grace.Stamp
+        let names = grace.Subject.Split('/', 2)
+        let server = ServiceMap.Of(settings).FindServer(names[0], names[^1])
+        where server is not null && StateOf(names[0], server) == AdminState.Drain
+        select (names[0], server, grace);
 
     private IntentEntry? FindDeciding(string backend, ServerSettings server) => OwnStateOf(backend, server) switch
     {

@@ -41,7 +41,8 @@ public sealed record IntentEntry(string Kind, string Subject, string Value, long
         IntentKey.ServerState => Value is "ready" or "drain" or "maint",
         IntentKey.AddedServer or IntentKey.ServerAddress => ServerEntry.TryParse(Value) is not null,
         IntentKey.FrontendState or IntentKey.AddressState => Value is "ready" or "drain",
-        IntentKey.ServerWeight => int.TryParse(Value, CultureInfo.InvariantCulture, out var weight) && weight is >= 0 and <= 256,
+        IntentKey.ServerWeight or IntentKey.AddressWeight =>
+            int.TryParse(Value, CultureInfo.InvariantCulture, out var weight) && weight is >= 0 and <= 256,
         _ => true,
     };
 

@@ -23,8 +23,14 @@ public readonly record struct IntentKey(string Kind, string Subject) : IComparab
     /// <summary>See <see cref="AddressStates"/>. Value: ready or drain.</summary>
     public const string AddressState = "address-state";
 
-    /// <summary>Marks the drain of an address, unless that is later, as one that waits. Value: drain.</summary>
+    /// <summary>Marks the drain of an address or of <c>BACKEND/SERVER</c>, unless that is later, as one that waits. Value: drain.</summary>
     public const string AddressGrace = "address-grace";
+
+    /// <summary>See <see cref="AddressStates"/>. Value: 0-256.</summary>
+    public const string AddressWeight = "address-weight";
+
+    /// <summary>See <see cref="CanaryMarks"/>.</summary>
+    public const string Canary = "canary";
 
     /// <summary>A server added at run time. Value: the text form of a server entry.</summary>
     public const string AddedServer = "server";
@@ -48,10 +54,10 @@ public readonly record struct IntentKey(string Kind, string Subject) : IComparab
     public const string Horizon = "horizon";
 
     /// <summary>True if the subject is <c>BACKEND/SERVER</c>.</summary>
-    public bool IsOfServer => Kind is ServerState or ServerHold or ServerWeight or AddedServer or ServerAddress;
+    public bool IsOfServer => Kind is ServerState or ServerHold or ServerWeight or AddedServer or ServerAddress or Canary;
 
     /// <summary>True if discovery can bring ever new subjects, so that unused entries must be deleted.</summary>
-    public bool IsPrunable => IsOfServer || Kind == AddressState;
+    public bool IsPrunable => IsOfServer || Kind is AddressState or AddressWeight;
 
     public int CompareTo(IntentKey other) =>
         string.CompareOrdinal(Kind, other.Kind) is var byKind and not 0 ? byKind : string.CompareOrdinal(Subject, other.Subject);

@@ -28,6 +28,8 @@ public sealed class OperatorIntent : INodeMessage
         Drains = set[IntentKey.Drain].Select(entry => entry.Subject).ToImmutableSortedSet(StringComparer.Ordinal);
         Pins = set[IntentKey.Pin].ToImmutableSortedDictionary(entry => entry.Subject, entry => entry.Value, StringComparer.Ordinal);
         Addresses = [.. set[IntentKey.AddressState]];
+        AddressWeights = [.. set[IntentKey.AddressWeight]];
+        Canaries = [.. set[IntentKey.Canary]];
         HoldMarkers = [.. set[IntentKey.ServerHold]];
         DrillMarkers = [.. set[IntentKey.DrillPin]];
         Forgotten = [.. set[IntentKey.Forgotten].Select(entry => new Absence(entry.Subject, entry.Value, entry.Stamp, IsExpected: true))];
@@ -53,6 +55,12 @@ public sealed class OperatorIntent : INodeMessage
 
     /// <summary>See <see cref="AddressStates"/>.</summary>
     public ImmutableArray<IntentEntry> Addresses { get; }
+
+    /// <summary>See <see cref="AddressStates"/>.</summary>
+    public ImmutableArray<IntentEntry> AddressWeights { get; }
+
+    /// <summary>See <see cref="CanaryMarks"/>.</summary>
+    public ImmutableArray<IntentEntry> Canaries { get; }
 
     public ImmutableArray<Absence> Forgotten { get; }
 

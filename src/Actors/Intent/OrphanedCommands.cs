@@ -32,5 +32,6 @@ public static class OrphanedCommands
         settings.Backends.SelectMany(backend => backend.Servers, (backend, server) => $"{backend.Name}/{server.Name}");
 
     private static IEnumerable<IntentEntry> Deviations(OperatorIntent intent) =>
-        intent.Entries.Values.Where(entry => entry.Value is not ("" or "ready") && entry.Kind != IntentKey.ServerHold);
+        intent.Entries.Values.Where(entry => entry.Value is not ("" or "ready")
+            && entry.Kind is not (IntentKey.ServerHold or IntentKey.Canary));
 }

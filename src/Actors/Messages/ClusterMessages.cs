@@ -51,6 +51,10 @@ public static class ClusterMessages
         /// <summary>A hash of the sender's copy of the state set by operator commands.</summary>
         public long? IntentDigest { get; init; }
 
+        /// <summary>False from release 0.13, which would keep a canary drained and count nothing.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool HasCanaries { get; init; }
+
         /// <summary>All backends that have no usable server or no readable folder on the node.</summary>
         public ImmutableArray<string>? EmptyBackends { get; init; }
 

@@ -41,6 +41,9 @@ public interface IPurgeQuery : INodeQuery;
 /// <summary>Handled by the diagnosis actor.</summary>
 public interface IDiagnosisQuery : INodeQuery;
 
+/// <summary>Handled by the canary actor.</summary>
+public interface ICanaryQuery : INodeQuery;
+
 /// <summary>Handled by the event log.</summary>
 public interface IEventQuery : INodeQuery;
 

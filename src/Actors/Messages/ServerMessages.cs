@@ -29,6 +29,12 @@ public static class ServerMessages
     {
         /// <inheritdoc cref="TrafficOverride.HasGrace"/>
         public bool HasGrace { get; init; }
+
+        /// <summary>True to accept an address that no server has yet.</summary>
+        public bool IsNew { get; init; }
+
+        /// <summary>If set, the command changes only the present servers of these backends.</summary>
+        public ImmutableHashSet<string>? OnlyBackends { get; init; }
     }
 
     /// <summary>Makes a node send the UDP flows of a drained server to other servers.</summary>

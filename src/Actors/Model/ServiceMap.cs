@@ -159,8 +159,10 @@ public sealed class ServiceMap
     }
 
     /// <summary>Returns the servers of all sites and backends that have this address, or that are on this host.</summary>
-    public IReadOnlyList<(string Backend, ServerSettings Server)> SelectAddress(string text) =>
-        [.. AllServers.Where(each => IsAt(each.Server, text))];
+    /// <param name="onlyBackends">Null for all backends.</param>
+    public IReadOnlyList<(string Backend, ServerSettings Server)> SelectAddress(
+        string text, ImmutableHashSet<string>? onlyBackends = null) =>
+        [.. AllServers.Where(each => IsAt(each.Server, text) && onlyBackends?.Contains(each.Backend) != false)];
 
     private static IEnumerable<string> FindLogins(BackendSettings backend) => backend.Http.Rules.Where(rule => rule.When is null)
         .Select(rule => rule.Action).Append(backend.Http.Route?.Login).Where(action => action is { IsLogin: true })

@@ -26,6 +26,10 @@ public sealed record TrafficOverride(string Backend, string Name, string State, 
     [JsonIgnore]
     public bool HasGrace { get; init; }
 
+    /// <summary>Null unless the server is a drained one that is or was a canary. Each node derives it itself.</summary>
+    [JsonIgnore]
+    public CanaryRole? Canary { get; init; }
+
     /// <summary>The stamp of the last command for the state, which a new weight leaves unchanged.</summary>
     [JsonIgnore]
     public long StateStamp { get; init; }
@@ -43,3 +47,8 @@ public sealed record TrafficOverride(string Backend, string Name, string State, 
     public bool Supersedes(TrafficOverride other) =>
         Stamp != other.Stamp ? Stamp > other.Stamp : string.CompareOrdinal(Node, other.Node) > 0;
 }
+
+/// <summary>How a drained server is used during and after <c>server canary</c>.</summary>
+/// <param name="Share">Null without a lease. The server then gets no clients, not even sticky ones.</param>
+/// <param name="IsLastResort">True if it serves all the same while its backend has no other server.</param>
+public sealed record CanaryRole(CanaryShare? Share, bool IsLastResort);

@@ -60,6 +60,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
     private const string MailRules = "MR1";
     private const string GetRanking = "GR1";
     private const string NodeRanking = "RK1";
+    private const string RenewCanary = "CR1";
+    private const string CanaryCounts = "CC1";
     private const string BarrierApply = "BA1";
     private const string BarrierApplied = "BAR1";
     private const string BarrierPublish = "BP1";
@@ -99,6 +101,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
         MailboxMessages.RulesPage => MailRules,
         TopMessages.GetRanking => GetRanking,
         TopMessages.NodeRanking => NodeRanking,
+        CanaryMessages.Renew => RenewCanary,
+        CanaryMessages.NodeCounts => CanaryCounts,
         BarrierMessages.Apply => BarrierApply,
         BarrierMessages.Applied => BarrierApplied,
         BarrierMessages.Publish => BarrierPublish,
@@ -127,6 +131,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
         OutsideOwnerMessages.Forwarding reply => JsonSerializer.SerializeToUtf8Bytes(reply, WireJson.Default.Forwarding),
         OutsideOwnerMessages.BeginForwarding begin => JsonSerializer.SerializeToUtf8Bytes(begin, WireJson.Default.BeginForwarding),
         OutsideOwnerMessages.EndForwarding ended => JsonSerializer.SerializeToUtf8Bytes(ended, WireJson.Default.EndForwarding),
+        CanaryMessages.Renew renew => JsonSerializer.SerializeToUtf8Bytes(renew, WireJson.Default.Renew),
+        CanaryMessages.NodeCounts counts => JsonSerializer.SerializeToUtf8Bytes(counts, WireJson.Default.NodeCounts),
         BarrierMessages.Apply apply => JsonSerializer.SerializeToUtf8Bytes(apply, WireJson.Default.Apply),
         BarrierMessages.Applied applied => JsonSerializer.SerializeToUtf8Bytes(applied, WireJson.Default.Applied),
         BarrierMessages.Publish publish => JsonSerializer.SerializeToUtf8Bytes(publish, WireJson.Default.Publish),
@@ -167,6 +173,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
             Forwarding => Read(bytes, manifest, WireJson.Default.Forwarding, _ => true),
             BeginForwarding => Read(bytes, manifest, WireJson.Default.BeginForwarding, _ => true),
             EndForwarding => Read(bytes, manifest, WireJson.Default.EndForwarding, _ => true),
+            RenewCanary => Read(bytes, manifest, WireJson.Default.Renew, renew => renew.Percent is >= 0 and < 100),
+            CanaryCounts => Read(bytes, manifest, WireJson.Default.NodeCounts, IsValid),
             BarrierApply => Read(bytes, manifest, WireJson.Default.Apply, IsValid),
             BarrierApplied => Read(bytes, manifest, WireJson.Default.Applied, _ => true),
             BarrierPublish => Read(bytes, manifest, WireJson.Default.Publish, _ => true),
@@ -219,6 +227,9 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
         && (report.Absent is not { } absent || (HasNoNulls(absent) && absent.All(entry => entry.IsValid)));
 
     private static bool IsValid(BarrierMessages.Apply page) => HasNoNulls(page.Entries) && page.Entries.All(entry => entry.IsValid);
+
+    private static bool IsValid(CanaryMessages.NodeCounts counts) =>
+        HasNoNulls(counts.Backends) && counts.Backends.All(backend => HasNoNulls(backend.Paths));
 
     // Ensures that a time received from a peer can be formatted.
     private static bool IsValidTimestamp(long unixMs) => unixMs >= 0 && unixMs <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
@@ -279,6 +290,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
 [JsonSerializable(typeof(OutsideOwnerMessages.BeginForwarding))]
 [JsonSerializable(typeof(OutsideOwnerMessages.EndForwarding))]
 [JsonSerializable(typeof(Intent.IntentEntry[]))]
+[JsonSerializable(typeof(CanaryMessages.Renew))]
+[JsonSerializable(typeof(CanaryMessages.NodeCounts))]
 [JsonSerializable(typeof(BarrierMessages.Apply))]
 [JsonSerializable(typeof(BarrierMessages.Applied))]
 [JsonSerializable(typeof(BarrierMessages.Publish))]

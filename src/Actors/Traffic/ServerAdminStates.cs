@@ -1,5 +1,6 @@
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
@@ -39,6 +40,14 @@ internal sealed class ServerAdminStates
 
     /// <summary>The state that the server would have if its node were not drained.</summary>
     public AdminState OwnStateOf(ServerSettings server) => StateOf(server, countsNodeDrain: false);
+
+    /// <summary>Null unless the server is or was a canary, and its agent does not keep it out of service.</summary>
+    public CanaryRole? CanaryRoleOf(ServerSettings server)
+    {
+        var own = Overrides.Entries.GetValueOrDefault((_backend, server.Name))?.Canary;
+        var role = own ?? Overrides.Entries.GetValueOrDefault((_pool, server.Name))?.Canary;
+        return AgentStateOf(_pool, server.Name).Admin == AdminState.Ready ? role : null;
+    }
 
     /// <summary>When an operator last set the server to ready, in Unix milliseconds; 0 if another state applies or none was set.</summary>
     public long ReadyAtOf(string server) =>

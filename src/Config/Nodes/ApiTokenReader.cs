@@ -7,6 +7,20 @@ namespace HaActors.Config.Nodes;
 /// <param name="Name">Identifies the client in events.</param>
 public sealed record ApiToken(string Name, string Secret, PbmLevel Level)
 {
+    /// <summary>The sites to which the token is limited.</summary>
+    public ImmutableArray<string> Sites { get; init; } = [];
+
+    /// <summary>The services and frontends to which the token is limited.</summary>
+    public ImmutableArray<string> Services { get; init; } = [];
+
+    public bool IsLimited => !Sites.IsEmpty || !Services.IsEmpty;
+
+    /// <summary>Compares the lists by content.</summary>
+    public bool Equals(ApiToken? other) => other is not null && (Name, Secret, Level) == (other.Name, other.Secret, other.Level)
+        && Sites.SequenceEqual(other.Sites) && Services.SequenceEqual(other.Services);
+
+    public override int GetHashCode() => Name.GetHashCode(StringComparison.Ordinal);
+
     public override string ToString() => Name;
 }
 
@@ -29,7 +43,13 @@ internal static partial class ApiTokenReader
         foreach (var (name, block) in http.GetEntries(ConfigSchema.ApiTokens))
         {
             var entry = new Section(http.Reading, block);
-            var token = new ApiToken(name, entry.GetMatchingText("secret", SecretPattern(), SecretRule), entry.GetChoice("level", Levels));
+            var token = new ApiToken(name, entry.GetMatchingText("secret", SecretPattern(), SecretRule), entry.GetChoice("level", Levels))
+            {
+                Sites = ReadNames(entry, "sites"),
+                Services = ReadNames(entry, "services"),
+            };
+            if (token is { IsLimited: true, Level: not PbmLevel.Deploy })
+                http.Reading.Fail(block, "needs level = deploy to be limited to sites or services");
             entry.RejectUnknownKeys();
             if (!isListening)
                 http.Reading.Fail(block, "needs ha.admin.http.bind");
@@ -39,6 +59,17 @@ internal static partial class ApiTokenReader
         }
 
         return [.. tokens];
+    }
+
+    // The names are not compared with the sites, because a node's own file must not block a change of the shared configuration.
+    private static ImmutableArray<string> ReadNames(Section entry, string key)
+    {
+        if (entry.Find(key) is not { } value)
+            return [];
+        ImmutableArray<string> names = [.. entry.GetList(key).Select(name => name.Text)];
+        if (names.IsEmpty || names.Any(name => name.Length == 0 || name.Contains('/')))
+            entry.Reading.Fail(value, "must have at least one name, without a path");
+        return names;
     }
 
     // The characters of RFC 6750 section 2.1.

@@ -9,7 +9,8 @@ internal static class CommandOverview
         "Exit status: 0 success, 1 invalid configuration (one error per line on stderr), 2 usage error, 3 start failed (port in use, "
             + "interface or privilege missing), 4 internal error, 5 output could not be written, 6 removed from the cluster, "
             + "or a copy of a running node. "
-            + "A command for the running node exits with 1 if it fails, and with 3 if no node is reachable.";
+            + "A command for the running node exits with 1 if it fails, and with 3 if no node is reachable. "
+            + "server canary exits with 7 if the canary fails, and with 8 if it has had too little traffic.";
 
     private const string Usage = "Usage: haactors COMMAND [ARGUMENTS] [OPTIONS]";
 

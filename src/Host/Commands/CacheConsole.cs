@@ -30,6 +30,19 @@ internal sealed partial class CacheConsole(NodeConsole console)
             }
         });
 
+    /// <summary>Returns the host that a purge of this URL or site selects; empty for all hosts, or if the text is invalid.</summary>
+    public static string FindHost(string url)
+    {
+        try
+        {
+            return ParseUrl("-url", url).Host;
+        }
+        catch (FormatException)
+        {
+            return "";
+        }
+    }
+
     private CachePurge Select(string url, string prefix, string site, string backend, string all)
     {
         if (all is not ("yes" or "no"))

@@ -48,6 +48,18 @@ public sealed record CommandResult(bool Ok, string Text)
     /// <summary>The nodes that may be serving clients and have not confirmed the change. The text names them too.</summary>
     public ImmutableArray<string> Unreached { get; init; } = [];
 
+    /// <summary>True if the token's limits do not allow the command.</summary>
+    public bool IsForbidden { get; init; }
+
+    /// <summary>The verdict of a canary: passed, failed or too-little-traffic. Null if there is none.</summary>
+    public string? Verdict { get; init; }
+
+    /// <summary>The figures behind <see cref="Verdict"/>.</summary>
+    public CanaryReport? Canary { get; init; }
+
+    /// <summary>Replaces the client's exit status for a failure.</summary>
+    public int? ExitStatus { get; init; }
+
     /// <summary>For a failed configuration change.</summary>
     internal Retry Retry { get => field == Retry.Never && IsTransient ? Retry.Later : field; init; }
 }

@@ -12,6 +12,9 @@ internal sealed class ErrorConsole(NodeConsole console)
 {
     private const int MaxRequests = 100;
 
+    /// <summary>The backends of a limited token, which sees only their errors, but with the paths. Null for all.</summary>
+    public IReadOnlySet<string>? OnlyBackends { get; init; }
+
     /// <param name="site">Filters by site; empty matches all. The other filters work the same way.</param>
     /// <param name="view">summary or requests.</param>
     public Task<CommandResult> ShowAsync(string site, string frontend, string backend, string view, string output) =>
@@ -29,9 +32,10 @@ internal sealed class ErrorConsole(NodeConsole console)
                 return new CommandResult(false, $"-backend {backend}: no such backend");
             var groups = (await console.Ask<DiagnosisMessages.FailureGroups>(new DiagnosisMessages.GetFailures())).Groups
                 .Where(group => backends?.Contains(group.Key.Backend) != false)
+                .Where(group => OnlyBackends?.Contains(group.Key.Backend) != false)
                 .Where(group => frontend.Length == 0 || group.Key.Frontend == frontend)
                 .Where(group => backend.Length == 0 || group.Key.Backend == backend)
-                .Select(group => group.For(console.Audience))
+                .Select(group => OnlyBackends is null ? group.For(console.Audience) : group)
                 .Select(group => format == RowFormat.Json ? group : OmitMainPort(group));
             return view switch
             {

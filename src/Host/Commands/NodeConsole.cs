@@ -58,6 +58,8 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     /// <inheritdoc cref="Reloader.Loaded"/>
     public ConfigResult Loaded => reloader.Loaded;
 
+    public AdminSettings Admin => reloader.Current.Admin;
+
     /// <summary>The readers of the results. Reading it can be slow, because it identifies a TCP client.</summary>
     public Audience Audience => LazyAudience.Value;
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics;
 using Akka.Actor;
 using HaActors.Actors.Messages;
@@ -76,7 +77,8 @@ internal sealed class ServerConsole(NodeConsole console)
 
     /// <summary>Drains an address or a host in all sites and backends, and optionally waits until it has no sessions.</summary>
     /// <param name="wait">yes or no.</param>
-    public Task<CommandResult> DrainAsync(string address, string wait, string timeout, Action<string> progress, CancellationToken stop) =>
+    public Task<CommandResult> DrainAsync(
+        ServerMessages.DrainAddress drain, string wait, string timeout, Action<string> progress, CancellationToken stop) =>
         console.ExecuteAsync(async () =>
         {
             if (wait is not ("yes" or "no"))
@@ -84,9 +86,10 @@ internal sealed class ServerConsole(NodeConsole console)
             if (!Durations.TryParse(timeout, out var maxWait) || maxWait <= TimeSpan.Zero)
                 return new CommandResult(false, $"-timeout {timeout}: must be a duration with a unit, such as 5m");
 
-            var servers = console.Names.SelectAddress(address).Select(each => (each.Backend, each.Server.Name)).ToHashSet();
-            var command = new ServerMessages.DrainAddress(address, true) { HasGrace = wait == "yes" };
-            var drained = await console.ApplyChangeAsync(address, command);
+            var address = drain.Address;
+            var servers = console.Names.SelectAddress(address, drain.OnlyBackends)
+                .Select(each => (each.Backend, each.Server.Name)).ToHashSet();
+            var drained = await console.ApplyChangeAsync(address, drain with { HasGrace = wait == "yes" });
             if (!drained.Ok || wait == "no")
                 return drained;
 
@@ -106,8 +109,9 @@ internal sealed class ServerConsole(NodeConsole console)
             }
         });
 
-    public Task<CommandResult> UndrainAsync(string address) =>
-        console.ApplyChangeAsync(address, new ServerMessages.DrainAddress(address, false));
+    /// <param name="onlyBackends">Null for all backends.</param>
+    public Task<CommandResult> UndrainAsync(string address, ImmutableHashSet<string>? onlyBackends = null) =>
+        console.ApplyChangeAsync(address, new ServerMessages.DrainAddress(address, false) { OnlyBackends = onlyBackends });
 
     /// <exception cref="AskTimeoutException">The node did not reply.</exception>
     public Task<ServerMessages.ServerStatus> GetStatusAsync(string backend, string server) =>

@@ -52,6 +52,9 @@ public sealed record ServerPool : BackendPolicy
     /// <summary>True between two writers of a database. TCP sessions then wait, even for an empty pool, and reach no server.</summary>
     public bool IsPaused { get; init; }
 
+    /// <summary>The share of the servers with <see cref="PoolServer.IsCanary"/>; null if there are none.</summary>
+    public CanaryShare? Canary { get; init; }
+
     /// <summary>
     /// Takes the state of the servers that a pool of a later configuration uses alike. The other servers keep their last state, and no
     /// server is added, because this pool's guards say nothing about it.
@@ -75,6 +78,7 @@ public sealed record ServerPool : BackendPolicy
             Servers = [.. servers.OrderBy(server => positions.GetValueOrDefault(server.Name))],
             BoundOnly = [.. usable.ExceptBy(servers.Select(server => server.Name), server => server.Name)],
             Restarting = [.. Others(Restarting), .. Common(later.Restarting)],
+            Canary = later.Canary,
             AwaitsRestart = AwaitsRestart || later.AwaitsRestart,
             IsPaused = later.IsPaused,
             Unresponsive = [.. Unresponsive.Except(common.Keys), .. later.Unresponsive.Where(common.ContainsKey)],
@@ -91,6 +95,7 @@ public sealed record ServerPool : BackendPolicy
                 MaxConnections = server.MaxConnections,
                 Overflow = server.Overflow,
                 IsSpare = server.IsSpare,
+                IsCanary = server.IsCanary,
             };
     }
 
@@ -99,7 +104,7 @@ public sealed record ServerPool : BackendPolicy
         base.Equals(other) && Servers.SequenceEqual(other.Servers) && BoundOnly.SequenceEqual(other.BoundOnly)
         && Unresponsive.SequenceEqual(other.Unresponsive) && Revision == other.Revision && Members.SequenceEqual(other.Members)
         && Undecided.SequenceEqual(other.Undecided) && Drained.SequenceEqual(other.Drained) && IsPaused == other.IsPaused
-        && HasIndependentSessions == other.HasIndependentSessions
+        && HasIndependentSessions == other.HasIndependentSessions && Canary == other.Canary
         && Restarting.SequenceEqual(other.Restarting) && AwaitsRestart == other.AwaitsRestart && SelectsByRole == other.SelectsByRole;
 
     public override int GetHashCode() => HashCode.Combine(Name, Servers.Length);
@@ -128,4 +133,7 @@ public sealed record PoolServer : ServerSettings
 
     /// <summary>True for a server of <see cref="ServerPool.BoundOnly"/> that may stand in for the others, such as a backup.</summary>
     public bool IsSpare { get; init; }
+
+    /// <summary>True if the server gets only <see cref="ServerPool.Canary"/> of the new clients.</summary>
+    public bool IsCanary { get; init; }
 }

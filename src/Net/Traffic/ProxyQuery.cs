@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
+using HaActors.Net.Model;
+using HaActors.Net.Traffic.Canaries;
 
 namespace HaActors.Net.Traffic;
 
@@ -14,6 +16,7 @@ public abstract record ProxyQuery<T> : ProxyQuery
 [JsonDerivedType(typeof(ClearTable), nameof(ClearTable))]
 [JsonDerivedType(typeof(HasReplacedLibraries), nameof(HasReplacedLibraries))]
 [JsonDerivedType(typeof(ListStickTables), nameof(ListStickTables))]
+[JsonDerivedType(typeof(ReadCanaryCounts), nameof(ReadCanaryCounts))]
 [JsonDerivedType(typeof(ReadClientCounts), nameof(ReadClientCounts))]
 [JsonDerivedType(typeof(TakeFailures), nameof(TakeFailures))]
 [JsonDerivedType(typeof(TakeTopSample), nameof(TakeTopSample))]
@@ -30,6 +33,12 @@ public abstract record ProxyQuery
     public sealed record ListStickTables : ProxyQuery<ImmutableArray<StickTableInfo>>
     {
         public override ImmutableArray<StickTableInfo> CreateFallback() => [];
+    }
+
+    /// <summary>Returns the counts of the backends that are in this step of a canary.</summary>
+    public sealed record ReadCanaryCounts(CanaryShare Step) : ProxyQuery<ImmutableArray<CanaryCounts>>
+    {
+        public override ImmutableArray<CanaryCounts> CreateFallback() => [];
     }
 
     /// <summary>Returns the clients that have a count.</summary>

@@ -28,12 +28,13 @@ public static class CommandJson
                     ? new Confirmation(ReadText(asked.GetProperty("question")), ReadTexts(asked.GetProperty("arguments")))
                     : null,
                 IsUnchanged = Has(json, "isUnchanged", out var unchanged) ? unchanged.GetBoolean() : null,
+                ExitStatus = Has(json, "exitStatus", out var status) ? status.GetInt32() : null,
                 Table = Has(json, "table", out var table)
                     ? new TextTable(ReadTexts(table.GetProperty("head")), ReadList(table.GetProperty("rows"), ReadTexts))
                     : null,
             };
         }
-        catch (Exception e) when (e is JsonException or KeyNotFoundException or InvalidOperationException)
+        catch (Exception e) when (e is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
         {
             throw new InvalidDataException("received a frame that is not a valid message", e);
         }

@@ -106,7 +106,7 @@ public sealed class NodeClient(NodeAddress node, TextWriter output, TextWriter e
             if (reply.Warning is { } warning)
                 await error.WriteLineAsync(warning).ConfigureAwait(false);
             if (reply.Kind != AnswerKind.Output)
-                status = reply.Kind == AnswerKind.Usage ? PbmStatus.Usage : PbmStatus.Failed;
+                status = reply.Kind == AnswerKind.Usage ? PbmStatus.Usage : reply.ExitStatus ?? PbmStatus.Failed;
             if (reply.Final)
                 return (status, reply.Confirmation);
         }

@@ -13,4 +13,10 @@ public static class PbmStatus
 
     /// <summary>The node is unreachable or does not reply.</summary>
     public const int Unreachable = 3;
+
+    /// <summary>A canary has done worse than the other servers.</summary>
+    public const int CanaryFailed = 7;
+
+    /// <summary>A canary has had too little traffic for a verdict.</summary>
+    public const int TooLittleTraffic = 8;
 }

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Backends.Canaries;
 
 namespace HaActors.Proxy.Backends;
 
@@ -16,7 +17,13 @@ internal sealed partial class Exchange
     private bool _wasRefused;       // a server has refused a stream of this request
     private SessionOutcome _lastFailure;    // reported if server-failover finds no other server
 
+    /// <summary>Created for the first request to a backend with canaries.</summary>
+    public CanaryAttempt? Canary { get; set; }
+
     private ReadOnlySpan<LoopServer> Tried => CollectionsMarshal.AsSpan(_tried);
+
+    /// <summary>Counts the result of the current attempt, if it is the first and the backend has canaries.</summary>
+    public void CountForCanary(AttemptResult result) => Canary?.End(Server!.IsCanary, result, Loop.Now - Search.Connected);
 
     /// <summary>Starts the next attempt, if <see cref="RetryPolicy"/> allows one. Otherwise it changes nothing and returns false.</summary>
     /// <param name="outcome">Reported if there is no server for the next attempt.</param>
@@ -139,6 +146,7 @@ internal sealed partial class Exchange
         {
             failed.CountFailure(isRequest: reuse is not null);
             Failover?.OnConnectFailed(failed);
+            CountForCanary(AttemptResult.NotConnected);
         }
 
         if (Search.IsHostUnknown)

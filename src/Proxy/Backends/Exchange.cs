@@ -161,6 +161,7 @@ internal sealed partial class Exchange(IExchangeClient session, IExchangeOwner o
         _tried?.Clear();
         _reached = null;
         bound ??= reuse?.Private.FindPinnedServer(Backend!) ?? _stick?.Server;
+        Canary?.IsSticky = bound is not null || Backend!.Hashes;
         _usesFailover = Backend!.FailoverPolicy is not null;
         if (_usesFailover)
         {

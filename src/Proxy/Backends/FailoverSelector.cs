@@ -82,7 +82,8 @@ internal sealed class FailoverSelector(LoopBackend backend)
         _avoided.Clear();
         foreach (var server in backend.ActiveServers)
         {
-            var hasLessLoad = 2 * (server.OpenSessions + 1) * skipped.Weight < skipped.OpenSessions * server.Weight;
+            // A canary keeps its share even while the others are busy.
+            var hasLessLoad = !server.IsCanary && 2 * (server.OpenSessions + 1) * skipped.Weight < skipped.OpenSessions * server.Weight;
             if (server == skipped || !FailoverPolicy.CanSubstitute(server.Record) || (needsLessLoad && !hasLessLoad))
                 _avoided.Add(server);
         }

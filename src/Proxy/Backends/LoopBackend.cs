@@ -3,6 +3,7 @@ using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Proxy.Backends.Balance;
+using HaActors.Proxy.Backends.Canaries;
 using HaActors.Proxy.Backends.Failover;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Rules;
@@ -53,6 +54,12 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
 
     /// <summary>Null without <c>server-failover</c>.</summary>
     public FailoverPolicy? FailoverPolicy { get; private set; }
+
+    /// <summary>Null unless the pool has canaries.</summary>
+    public CanaryCounter? Canary { get; private set; }
+
+    /// <summary>True if a hash of the request selects the server.</summary>
+    public bool Hashes { get; private set; }
 
     public FailoverSelector FailoverSelector => field ??= new FailoverSelector(this);
 
@@ -109,6 +116,8 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
         Slots.Apply(plan, first, overflow, isFirstPool: former.Length == 0);
         ServerCount = first.Length + overflow.Length;
         FailoverPolicy = plan.Failover;
+        Canary = plan.Canary;
+        Hashes = plan.Table is not null;
         _spares = [.. _pool.Where(server => server.Settings!.IsSpare).OrderBy(server => server.Settings!.Backup)];
         Restarting = [.. plan.Restarting.Select(each => GetOrCreateServer(each, plan.Tls))];
         foreach (var server in Restarting)

@@ -74,6 +74,8 @@ internal sealed class LoopServer : BalancedServer
     /// <summary>Mode http: true if each connection identifies one client to the server and so cannot be shared.</summary>
     public bool IsPrivate => Settings!.SendProxy != ProxyHeader.None || Backend.Settings.Balancing.SourceClient;
 
+    public bool IsCanary => Settings!.IsCanary;
+
     /// <summary>The server's number in the backend's stick table, or -1.</summary>
     public int StickId { get; set; } = -1;
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Backends.Canaries;
 using HaActors.Proxy.Backends.Failover;
 using HaActors.Proxy.Rules;
 using HaActors.Proxy.Stick;
@@ -47,6 +48,12 @@ internal sealed record PoolPlan(
 
     /// <summary>The same for all pools of the backend; null without <c>server-failover</c>.</summary>
     public FailoverPolicy? Failover { get; init; }
+
+    /// <summary>Null unless the pool has canaries.</summary>
+    public CanaryCounter? Canary { get; init; }
+
+    /// <summary>The hash table of the canaries.</summary>
+    public MaglevTable? CanaryTable { get; init; }
 }
 
 /// <summary>One server of a <see cref="PoolPlan"/>.</summary>

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Backends.Canaries;
 using HaActors.Proxy.Backends.Failover;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Stick;
@@ -34,6 +35,9 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
     private readonly SharedQueueState _waiting = new(loops.Length);
     private readonly ImmutableArray<CounterCell> _cells = [.. loops.Select(_ => new CounterCell(ExchangeCounter.Count))];
 
+    /// <summary>Null unless the active pool has canaries.</summary>
+    public CanaryCounter? Canary { get; private set; }
+
     public bool HasSessions => _servers.Values.Any(server => server.Load.Open > 0);
 
     /// <summary>Converts a pool to the form that the event loops use. A server that is added again keeps its counters.</summary>
@@ -57,6 +61,15 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
             _cachedCounters = [];
         }
 
+        if (!isRetired)
+        {
+            if (Canary?.Step != pool.Canary)
+                Canary = pool.Canary is null ? null : new CanaryCounter(name, pool.Canary);
+            Canary?.Canaries = [.. servers.Where(server => server.Settings.IsCanary).Select(server => server.Load.Record)];
+        }
+
+        var canary = pool.Canary is null ? null : Canary ?? new CanaryCounter(name, pool.Canary);
+        var byCanary = pool.Servers.ToLookup(server => server.IsCanary && canary is not null);
         var hashes = pool.Balance is BalanceAlgorithm.Source or BalanceAlgorithm.Uri or BalanceAlgorithm.Header
             or BalanceAlgorithm.UrlParameter;
         return new PoolPlan(
@@ -65,12 +78,14 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
             _cells,
             servers,
             stick,
-            hashes ? CreateHashTable(pool.Servers.Where(server => !server.Overflow)) : null,
+            hashes ? CreateHashTable(byCanary[false].Where(server => !server.Overflow)) : null,
             hashes ? CreateHashTable(pool.Servers.Where(server => server.Overflow)) : null)
         {
             Discarded = discarded,
             Restarting = restarting,
             Failover = failover,
+            Canary = canary,
+            CanaryTable = hashes && canary is not null ? CreateHashTable(byCanary[true]) : null,
         };
     }
 

@@ -1,4 +1,5 @@
 using HaActors.Proxy.Backends.Balance;
+using HaActors.Proxy.Backends.Canaries;
 
 namespace HaActors.Proxy.Backends;
 
@@ -23,11 +24,23 @@ internal sealed class SlotDispatcher(LoopBackend backend)
     {
         QueueState = plan.Waiting;
         _backendQueue = QueueState.QueueOf(backend.Loop.Index);
-        _balancer = Balancer.Create(plan.Pool, first, plan.Table, _balancer?.Next ?? 0);
+        _balancer = CreateBalancer(plan, first, _balancer?.Next ?? 0);
         _overflow = overflow.Length == 0 ? null : Balancer.Create(plan.Pool, overflow, plan.OverflowTable, _overflow?.Next ?? 0);
         // Stagger the loops, so they do not all start with the same server.
         for (var i = 0; isFirstPool && i < backend.Loop.Index % Math.Max(first.Length, 1); i++)
             _balancer.Pick(0, []);
+    }
+
+    private static Balancer CreateBalancer(PoolPlan plan, LoopServer[] servers, int next)
+    {
+        if (plan.Canary is null)
+            return Balancer.Create(plan.Pool, servers, plan.Table, next);
+        return new CanarySplit(
+            Balancer.Create(plan.Pool, Array.FindAll(servers, server => !server.IsCanary), plan.Table, next),
+            Balancer.Create(plan.Pool, Array.FindAll(servers, server => server.IsCanary), plan.CanaryTable, next),
+            plan.Canary,
+            hashes: plan.Table is not null,
+            (ulong)Random.Shared.NextInt64() * 2);
     }
 
     /// <summary>Returns the sessions in the queues of the backend and its servers, across all loops.</summary>

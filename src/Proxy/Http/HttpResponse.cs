@@ -1,6 +1,7 @@
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
+using HaActors.Proxy.Backends.Canaries;
 using HaActors.Proxy.Compressors;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.FastCgi;
@@ -232,6 +233,7 @@ internal sealed partial class HttpResponse(HttpSession session, HttpRequest requ
         var responder = server.Server;
         var status = head.Status;
         exchange.Failover?.OnResponse(status);
+        exchange.CountForCanary(CanaryAttempt.ResultOf(status));
         if (status >= 400 && exchange.TryAgain(AttemptFailure.Status, SessionOutcome.NoServer, status))
         {
             responder.RecordResponse(status);

@@ -1,6 +1,7 @@
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
+using HaActors.Proxy.Backends.Canaries;
 using HaActors.Proxy.Compressors;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Failures;
@@ -326,6 +327,7 @@ internal sealed partial class HttpTransaction : IExchangeOwner
                 break;
             case ResponseState.Invalid:
                 Exchange.Failover?.OnFailure();
+                Exchange.CountForCanary(AttemptResult.Failed);
                 Fail(502, SessionOutcome.BadResponse);
                 break;
             case ResponseState.TooLarge:

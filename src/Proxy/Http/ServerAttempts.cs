@@ -1,5 +1,6 @@
 using HaActors.Net.Traffic.Stats;
 using HaActors.Proxy.Backends;
+using HaActors.Proxy.Backends.Canaries;
 using HaActors.Proxy.Backends.Failover;
 using HaActors.Proxy.Messages;
 using HaActors.Proxy.Pipeline;
@@ -30,8 +31,16 @@ internal sealed class ServerAttempts(HttpTransaction transaction, HttpSession se
         // Other backends treat a stale connection as HAProxy does.
         var protectsWrites = backend.FailoverPolicy is not null || backend.Settings.Http.Route is not null;
         var traits = default(RequestTraits);
-        if (protectsWrites)
+        if (protectsWrites || backend.Canary is not null)
             traits = Request.IsSubrequest ? RequestTraits.Subrequest : RequestTraits.Of(Context.Head, Context.Bytes, isRepeatable);
+        Exchange.Canary?.Cancel();
+        if (backend.Canary is { } counter)
+        {
+            var path = Request.IsSubrequest ? "(login)"u8 : Context.Head.Path(Context.Bytes);
+            var method = Request.IsSubrequest ? "GET"u8 : Context.Head.MethodText(Context.Bytes);
+            (Exchange.Canary ??= new CanaryAttempt()).Begin(counter, traits.Class, traits.IsWrite, method, path);
+        }
+
         Reuse.IsIdempotent = isRepeatable;
         Reuse.IsSentOnce = protectsWrites && !traits.IsSafe;
         Reuse.AuthenticatesConnection = ForwardedRequest.AuthenticatesConnection(Context);
@@ -53,6 +62,7 @@ internal sealed class ServerAttempts(HttpTransaction transaction, HttpSession se
             Server!.Server.RecordBadResponse();
         if (!Response.HasBegun)
             Exchange.Failover?.OnTimeout();
+        Exchange.CountForCanary(AttemptResult.Failed);
         if (Response.HasBegun || !Exchange.TryAgain(AttemptFailure.Timeout, SessionOutcome.ServerTimeout))
             transaction.Interrupt(SessionOutcome.ServerTimeout, 504);
     }
@@ -86,6 +96,8 @@ internal sealed class ServerAttempts(HttpTransaction transaction, HttpSession se
             server.Load.KeepAlive.OnLost(Server.Loop.Now);
         if (Exchange.TryAgain(AttemptFailure.Stale, SessionOutcome.ServerReset))
             return;
+        // A server that crashes on a write closes a reused connection in the same way.
+        Exchange.CountForCanary(AttemptResult.Failed);
         // After a close, most clients send the request again, whatever its method. HAProxy relies on that (http_ana.c, abort_keep_alive).
         if (!Reuse.IsSentOnce && !Reuse.IsFirst && session.Client.Protocol.IsPersistent)
             transaction.Abort(SessionOutcome.ServerReset, AfterTransaction.Close);
@@ -96,6 +108,7 @@ internal sealed class ServerAttempts(HttpTransaction transaction, HttpSession se
     private void OnServerFailed(LoopServer server)
     {
         server.RecordBadResponse();
+        Exchange.CountForCanary(AttemptResult.Failed);
         if (!Response.HasBegun)
         {
             server.RecordConnectionError();

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Canaries;
 using HaActors.Net.Traffic.Limits;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Proxy.Actions;
@@ -28,6 +29,7 @@ namespace HaActors.Proxy.Protocol;
 [JsonSerializable(typeof(RuleAction))]
 [JsonSerializable(typeof(RequestFailure))]
 [JsonSerializable(typeof(DataPlaneCounters))]
+[JsonSerializable(typeof(ImmutableArray<CanaryCounts>))]
 [JsonSerializable(typeof(ImmutableArray<ClientCount>))]
 [JsonSerializable(typeof(ImmutableArray<FailureCount>))]
 [JsonSerializable(typeof(ImmutableArray<LimitCountBatch>))]

@@ -95,6 +95,7 @@ internal sealed class RequestHandler : IDisposable
         PurgeCache purge => _plane.PurgeCache(purge.Purge),
         Ask { Query: ProxyQuery.HasReplacedLibraries } => ReplacedLibraries.Find().Length > 0,
         Ask { Query: ProxyQuery.ListStickTables } => _plane.ListStickTables().ToImmutableArray(),
+        Ask { Query: ProxyQuery.ReadCanaryCounts read } => _plane.ReadCanaryCounts(read.Step),
         Ask { Query: ProxyQuery.ReadClientCounts counts } => _plane.Clients.Read(counts.Sources, counts.Key),
         Ask { Query: ProxyQuery.ClearTable clear } => _plane.ClearTable(clear),
         Ask { Query: ProxyQuery.TakeFailures } => _plane.TakeFailures(),

@@ -61,6 +61,29 @@ public sealed class SuspectServersTests
     }
 
     [Fact]
+    public void Warning_about_writes_outlasts_successful_reads()
+    {
+        HealthMessages.BackendServer server = new("s1", "10.0.0.21:80", 1, HealthState.Up, new(ProbeCode.L4OK, "", default), default);
+        var health = Backends.ToDictionary(name => name, name => new HealthMessages.BackendChanged(name, false, [server]));
+
+        Assert.Contains("fails writes", WarningAfter(ServerFault.Errors, failsWrites: true, successes: 1));
+        Assert.Contains("has handled no write since", WarningAfter(null, failsWrites: true, successes: 9));
+        Assert.Null(WarningAfter(null, failsWrites: false, successes: 10));
+
+        string? WarningAfter(ServerFault? fault, bool failsWrites, long successes)
+        {
+            var read = new ServerCounters("shop", "s1", 0, 0, 0, 0, 0)
+            {
+                Suspicion = fault,
+                FailsWrites = failsWrites,
+                Exchanges = ExchangeCounters.None with { Answers = [0, successes, 0, 0, 0, 0] },
+            };
+            _suspects.Update(Settings, new([], [new BackendCounters("shop", 0) { Servers = [read] }]), health, _problems);
+            return _problems.Current.SingleOrDefault()?.Text;
+        }
+    }
+
+    [Fact]
     public void Server_table_has_the_fault_and_the_counts()
     {
         AdminMessages.ServerRow row = new("shop", "s1", "10.0.0.21:80", "up", "ready", "L4OK", 1, 0, 0);

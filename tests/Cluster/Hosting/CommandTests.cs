@@ -25,6 +25,6 @@ public sealed class CommandTests
         Assert.Equal("h2", Assert.Single((await console.AddBanAsync("192.0.2.1", "1h", "")).Unreached));
 
         async Task<string> DrainAsync() =>
-            (await new ServerConsole(console).DrainAsync("127.0.0.1:8081", "yes", "1ms", _ => { }, default)).Text;
+            (await new ServerConsole(console).DrainAsync(new("127.0.0.1:8081", true), "yes", "1ms", _ => { }, default)).Text;
     }
 }

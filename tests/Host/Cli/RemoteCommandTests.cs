@@ -36,6 +36,7 @@ public sealed class RemoteCommandTests : CommandTest
     [InlineData("config apply --publish a --publish=b a.conf --publish=")]
     [InlineData("cache purge /h")]
     [InlineData("server drain [::1]")]
+    [InlineData("server canary a:1 b:1 --steps 10 c")]
     public void Line_sends_what_pbm_sends(string text)
     {
         var words = text.Split(' ');

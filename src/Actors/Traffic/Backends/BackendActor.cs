@@ -250,6 +250,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         _roles.Update(_backend, _checks, _admin);
         var changes = _changes.Update(StateOf, _admin.StateOf);
         var candidates = ReserveServers.AdmitServersOfDrainedNodes([.. _backend.Servers.Select(CreateCandidate)], _admin.OwnStateOf);
+        candidates = CanaryServers.Admit(candidates, _admin.CanaryRoleOf);
         candidates = _roles.OrderReads(_backend, candidates, _checks);
         HoldFailedServers(candidates);
         var eligible = candidates.ConvertAll(server => _roles.KeepOut(_failed.KeepOut(UncheckedServers.ApplyInitState(server))));

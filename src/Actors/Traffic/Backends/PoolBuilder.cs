@@ -18,8 +18,9 @@ public static class PoolBuilder
     public static ServerPool Build(BackendSettings backend, IEnumerable<ServerCandidate> servers, IPAddress own)
     {
         var all = servers.ToList();
-        var usable = all.Where(server => server.IsUsable).ToList();
-        var open = usable.Where(server => server.AcceptsNewSessions).ToList();
+        var usable = all.Where(server => server.IsUsable && !server.RefusesStickyClients).ToList();
+        var open = usable.Where(server => server.AcceptsNewSessions && server.Canary is null).ToList();
+        var canaries = usable.FindAll(server => server.AcceptsNewSessions && server.Canary is not null);
         // A mail check can take 12 s to fail, so new clients do not wait for the fall count.
         if (open.Exists(server => server.State == HealthState.Up))
             open.RemoveAll(server => server.State == HealthState.GoingDown && backend.CheckOf(server.Settings)?.Probe is MailProbeSettings);
@@ -30,9 +31,10 @@ public static class PoolBuilder
         var chosen = local.Count > 0 && !backend.Balancing.Spill ? local : active;
         if (chosen.Count == 0)
             chosen = backend.Balancing.AllBackups ? open : SelectBackups(open);
-        return new ServerPool(
-            backend, [.. chosen.Select(server => ToPoolServer(server, overflow: local.Count > 0 && !local.Contains(server)))])
+        var regular = chosen.Select(server => ToPoolServer(server, overflow: local.Count > 0 && !local.Contains(server)));
+        return new ServerPool(backend, [.. regular, .. canaries.Select(server => ToPoolServer(server, overflow: false))])
         {
+            Canary = canaries.FirstOrDefault()?.Canary,
             Members = backend.Servers,
             SelectsByRole = backend.Servers.Any(server => backend.CheckOf(server)?.Probe.Role is not null),
             Unresponsive = [.. all.Where(IsUnresponsive).Select(server => server.Settings.Name)],
@@ -40,7 +42,7 @@ public static class PoolBuilder
             Drained = [.. all.Where(IsDrained).Select(server => server.Settings.Name)],
             BoundOnly =
             [
-                .. usable.Except<ServerCandidate>(chosen, ReferenceEqualityComparer.Instance)
+                .. usable.Except<ServerCandidate>([.. chosen, .. canaries], ReferenceEqualityComparer.Instance)
                     .Select(server => ToPoolServer(server, overflow: false)),
             ],
         };
@@ -63,7 +65,7 @@ public static class PoolBuilder
             : [.. backups.Take(1)];
 
     private static PoolServer ToPoolServer(ServerCandidate server, bool overflow) =>
-        new(server.Settings, server.Address!) { Weight = server.Weight, Overflow = overflow };
+        new(server.Settings, server.Address!) { Weight = server.Weight, Overflow = overflow, IsCanary = server.Canary is not null };
 }
 
 /// <summary>A server and its current state.</summary>
@@ -83,6 +85,12 @@ public sealed record ServerCandidate(ServerSettings Settings, HealthState State,
 
     /// <inheritdoc cref="ProbeResult.IsHeldBack"/>
     public bool IsHeldBack { get; init; }
+
+    /// <summary>The share of the backend's canaries, if the server is one.</summary>
+    public CanaryShare? Canary { get; init; }
+
+    /// <summary>True for a drained server that has not passed as a canary.</summary>
+    public bool RefusesStickyClients { get; init; }
 
     /// <summary>Whether the server is up or unchecked, has an address, and is not in maintenance.</summary>
     public bool IsUsable => State.IsUsable() && Address is not null && Admin != AdminState.Maint;

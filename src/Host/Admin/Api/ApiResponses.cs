@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using HaActors.Host.Commands;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
 
@@ -19,18 +20,41 @@ internal sealed record ChangeResponse(bool Changed, string Message, string[] Pro
     /// <summary>The lines of <see cref="Commands.CommandResult.Warning"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? Warnings { get; init; }
+
+    /// <inheritdoc cref="CommandResult.Verdict"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Verdict { get; init; }
+
+    /// <inheritdoc cref="CommandResult.Canary"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public CanaryReport? Canary { get; init; }
 }
 
 /// <summary>An error in the format of RFC 9457.</summary>
 internal sealed record ProblemResponse(string Type, string Title, int Status, string Detail, string[] Progress)
 {
     public const string ContentType = "application/problem+json";
+
+    /// <inheritdoc cref="CommandResult.Verdict"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Verdict { get; init; }
+
+    /// <inheritdoc cref="CommandResult.Canary"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public CanaryReport? Canary { get; init; }
 }
 
 /// <summary>Ends a request with a <see cref="ProblemResponse"/>.</summary>
 internal sealed class ApiException(int status, string detail, params string[] progress) : Exception(detail)
 {
-    public ProblemResponse Problem { get; } = new("about:blank", ReasonPhrases.GetReasonPhrase(status), status, detail, progress);
+    /// <summary>The failed command, if one has run.</summary>
+    public CommandResult? Result { get; init; }
+
+    public ProblemResponse Problem => new("about:blank", ReasonPhrases.GetReasonPhrase(status), status, Message, progress)
+    {
+        Verdict = Result?.Verdict,
+        Canary = Result?.Canary,
+    };
 }
 
 internal static class ApiResponses

@@ -43,7 +43,14 @@ internal sealed class RestApi(IReadOnlyList<PbmCommand> commands, Func<ManagedNo
     /// <exception cref="ApiException">The command has failed.</exception>
     public static CommandResult EnsureSuccess(CommandResult result, params string[] progress) => result.Ok
         ? result
-        : throw new ApiException(result.IsTransient ? Status503ServiceUnavailable : Status422UnprocessableEntity, result.Text, progress);
+        : throw new ApiException(StatusOf(result), result.Text, progress) { Result = result };
+
+    private static int StatusOf(CommandResult failure) => failure switch
+    {
+        { IsForbidden: true } => Status403Forbidden,
+        { IsTransient: true } => Status503ServiceUnavailable,
+        _ => Status422UnprocessableEntity,
+    };
 
     private static ApiException? ToApiException(Exception e) => e switch
     {
@@ -79,7 +86,10 @@ internal sealed class RestApi(IReadOnlyList<PbmCommand> commands, Func<ManagedNo
 
     private ManagedNode Authorize(HttpContext context, ApiToken token, PbmCommand command)
     {
-        if (!command.IsPermittedAt(token.Level))
+        var scope = token.IsLimited ? new TokenScope(token) : null;
+        if (scope is not null && command is { Level: > PbmLevel.User, CheckScope: null })
+            throw new ApiException(Status403Forbidden, $"{command} is refused, because {scope}");
+        if (scope is null && !command.IsPermittedAt(token.Level))
             throw new ApiException(Status403Forbidden, $"{command} needs ha.admin.http.tokens.{token.Name}.level = {command.LevelText}");
 
         var address = context.Connection.RemoteIpAddress ?? IPAddress.None;
@@ -89,7 +99,8 @@ internal sealed class RestApi(IReadOnlyList<PbmCommand> commands, Func<ManagedNo
 
         var node = currentNode() ?? throw new ApiException(Status503ServiceUnavailable, "this node is not in service yet");
         var audience = token.Level < PbmLevel.Operator ? Audience.Token : Audience.Operator;
-        return node with { Origin = new($"token {token.Name} from {address}", IsAuthenticated: true) { Audience = new(audience) } };
+        var origin = new CommandOrigin($"token {token.Name} from {address}", IsAuthenticated: true);
+        return node with { Origin = origin with { Audience = new(audience), Scope = scope } };
     }
 
     /// <summary>Puts the warning of a result into a header, because the body is JSON.</summary>
@@ -123,6 +134,8 @@ internal sealed class RestApi(IReadOnlyList<PbmCommand> commands, Func<ManagedNo
         await context.Response.SendAsync(new ChangeResponse(result.Changed ?? true, result.Text, [.. progress], [.. result.Unreached])
         {
             Differs = result.Differs,
+            Verdict = result.Verdict,
+            Canary = result.Canary,
             Warnings = result.Warning?.Split('\n'),
         });
 

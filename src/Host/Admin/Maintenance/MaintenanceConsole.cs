@@ -1,3 +1,4 @@
+using HaActors.Actors.Messages;
 using HaActors.Host.Commands;
 using HaActors.PbmProtocol;
 
@@ -15,12 +16,13 @@ internal sealed class MaintenanceConsole(NodeConsole console, bool isInteractive
     private readonly MaintenancePreview _preview = new(console);
 
     /// <param name="wait">yes or no, as is <paramref name="allowOutage"/>.</param>
-    public Task<CommandResult> DrainServerAsync(string address, string wait, string timeout, string allowOutage) => RunAsync(
-        () => _preview.OfServerDrainAsync(address),
+    public Task<CommandResult> DrainServerAsync(
+        ServerMessages.DrainAddress drain, string wait, string timeout, string allowOutage) => RunAsync(
+        () => _preview.OfServerDrainAsync(drain.Address, drain.OnlyBackends),
         allowOutage,
         DrainAnyway,
         waits: wait == "yes",
-        () => new ServerConsole(console).DrainAsync(address, wait, timeout, progress, stop));
+        () => new ServerConsole(console).DrainAsync(drain, wait, timeout, progress, stop));
 
     /// <param name="wait">yes or no, as is <paramref name="allowOutage"/>.</param>
     public Task<CommandResult> DrainNodeAsync(string node, string wait, string timeout, string allowOutage) => RunAsync(

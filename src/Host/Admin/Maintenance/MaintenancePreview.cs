@@ -24,7 +24,8 @@ internal sealed class MaintenancePreview(NodeConsole console)
 
     private static readonly StatusMessages.Maintenance Unchanged = new([], []);
 
-    public Task<Impact> OfServerDrainAsync(string address) => OfServersAsync(console.Names.SelectAddress(address));
+    public Task<Impact> OfServerDrainAsync(string address, ImmutableHashSet<string>? onlyBackends = null) =>
+        OfServersAsync(console.Names.SelectAddress(address, onlyBackends));
 
     /// <summary>For the servers that <see cref="ServiceMap.SelectServers"/> selects.</summary>
     public Task<Impact> OfServersAsync(string backend, string server) => OfServersAsync(console.Names.SelectServers(backend, server));

@@ -35,8 +35,9 @@ internal sealed record Argument(string Name, string Description, params string[]
     /// <summary>The placeholder of the value in the help.</summary>
     public string ValueName => Name switch
     {
-        "timeout" or "expires" or "time" or "for" => "DURATION",
-        "last" or "count" or "weight" or "maxconn" or "wait-for-nodes" => "NUMBER",
+        "timeout" or "expires" or "time" or "for" or "step-time" => "DURATION",
+        "last" or "count" or "weight" or "maxconn" or "wait-for-nodes" or "min-requests" => "NUMBER",
+        "max-slowdown" => "FACTOR",
         "to" or "if-revision" or "keep" => "REVISION",
         "lose" or "drain" or "join" => "NODE",
         "host" or "client" => "ADDRESS",

@@ -22,6 +22,9 @@ internal static class CachePalette
                 Optional("all", "yes: every response.", "no", "yes"),
             ],
             run => new CacheConsole(run.Console).PurgeAsync(run["url"], run["prefix"], run["site"], run["backend"], run["all"]))
-        { IsForDeployments = true },
+        {
+            IsForDeployments = true,
+            CheckScope = (check, run) => check.CheckPurge(run["url"], run["prefix"], run["site"], run["backend"]),
+        },
     ];
 }

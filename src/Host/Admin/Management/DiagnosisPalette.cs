@@ -18,7 +18,9 @@ internal static class DiagnosisPalette
                 Optional("view", "summary, or requests for the latest failed requests with their IDs.", "summary", "requests"),
                 Output,
             ],
-            run => new ErrorConsole(run.Console).ShowAsync(run["site"], run["frontend"], run["backend"], run["view"], run.Output)),
+            run => new ErrorConsole(run.Console) { OnlyBackends = run.OwnBackends }
+                .ShowAsync(run["site"], run["frontend"], run["backend"], run["view"], run.Output))
+        { CheckScope = (check, run) => check.CheckFilter(run["site"]) ?? check.CheckFilter(run["backend"]) },
         CreateRanking<TopConsole.PathRow>(
             "paths", TopSubject.Paths, "Shows the busiest, slowest or most failing paths of the last five minutes."),
         CreateRanking<TopConsole.ClientRow>("clients", TopSubject.Clients, "Shows the busiest clients of the last five minutes."),

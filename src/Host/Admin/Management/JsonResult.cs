@@ -36,6 +36,14 @@ internal sealed record JsonResult(bool Ok, string Message, IReadOnlyList<string>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? NeedsRestart { get; init; }
 
+    /// <inheritdoc cref="CommandResult.Verdict"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Verdict { get; init; }
+
+    /// <inheritdoc cref="CommandResult.Canary"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public CanaryReport? Canary { get; init; }
+
     /// <summary>Adds the <c>-o</c> switch to a command that does not have it yet.</summary>
     public static PbmCommand AddTo(PbmCommand command) => command.Arguments.Any(argument => argument.Switches.Contains("-o"))
         ? command
@@ -58,6 +66,8 @@ internal sealed record JsonResult(bool Ok, string Message, IReadOnlyList<string>
             RolledBack = isConfig && command.Name is "apply" or "rollback" or "resolve" ? result.IsRolledBack : null,
             Warnings = isConfig ? [.. notes.Concat(result.Warning?.Split('\n') ?? [])] : null,
             Changes = result.Changes,
+            Verdict = result.Verdict,
+            Canary = result.Canary,
             Removed = result.Removed,
             NeedsRestart = result.NeedsRestart,
         };

@@ -99,7 +99,7 @@ internal static class Palettes
                 WithShortSwitch("weight", "0-256, or 'configured' to restore the weight from the configuration."),
             ],
             run => run.Console.SetServerAsync(run["backend"], run["server"], run["state"], run["weight"]))
-        { PageName = "server", IsForDeployments = true },
+        { PageName = "server", IsForDeployments = true, CheckScope = (check, run) => check.CheckBackend(run["backend"]) },
         .. ServerPalette.Commands,
         .. DiagnosisPalette.Commands,
         new("lb", "set-frontend", PbmLevel.Admin, "Opens or closes a frontend on all nodes; existing sessions continue.",

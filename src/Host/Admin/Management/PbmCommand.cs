@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using HaActors.Actors.Alerts;
 using HaActors.Actors.Model;
@@ -23,6 +24,12 @@ internal sealed record PbmCommand(
 
     /// <summary>True if <see cref="PbmLevel.Deploy"/> may run it too. It must neither show a secret nor redirect traffic.</summary>
     public bool IsForDeployments { get; init; }
+
+    /// <summary>
+    /// Returns why a token that is limited to sites and services may not make this call, or null if it may. Without a check, such a token
+    /// may run only a command of level user.
+    /// </summary>
+    public Func<ScopeCheck, Invocation, string?>? CheckScope { get; init; }
 
     /// <summary>The lowest levels that may run it, as they are written.</summary>
     public string LevelText => $"{(IsForDeployments ? "deploy or " : "")}{Level.ToString().ToLowerInvariant()}";
@@ -82,6 +89,8 @@ internal sealed record PbmCommand(
     {
         try
         {
+            if (run.Node.Origin.Scope is { } scope && CheckScope?.Invoke(new ScopeCheck(scope, run.Console), run) is { } refusal)
+                return new CommandResult(false, refusal) { IsForbidden = true };
             var result = await Handler(run);
             // The change has succeeded even if this node begins to rejoin its cluster now.
             if (ReplacesSettings && result is { Ok: true, Changed: not false })
@@ -133,6 +142,9 @@ internal sealed record CommandOrigin(string Issuer, bool IsAuthenticated = false
 
     /// <summary>Null for that of the console. It is lazy, because identifying a TCP client is slow.</summary>
     public Lazy<Audience>? Audience { get; init; }
+
+    /// <summary>Null unless the client's token is limited to sites and services.</summary>
+    public TokenScope? Scope { get; init; }
 }
 
 /// <summary>One run of a command.</summary>
@@ -146,6 +158,9 @@ internal sealed record Invocation(
     public NodeConsole Console => Node.Console.WithIssuer(Node.Origin.Issuer, Node.Origin.Audience);
 
     public MaintenanceConsole Maintenance => new(Console, Node.Origin.IsInteractive, Progress, Disconnected);
+
+    /// <summary>The backends that the client may change; null for all.</summary>
+    public ImmutableHashSet<string>? OwnBackends => Node.Origin.Scope?.FindBackends(Node.Console.Names);
 
     public string Output => this[Argument.Output.Name];
 

@@ -170,6 +170,7 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
         {
             Warning = result.Warning,
             Confirmation = result.Confirmation,
+            ExitStatus = result.ExitStatus,
             IsUnchanged = ReferenceEquals(result, CommandResult.NoChange) ? true : null,
             Table = request.WantsTable ? result.Table : null,
         });

@@ -66,7 +66,7 @@ internal sealed class RemoteCommand : Command
         var positional = new Queue<string>();
         foreach (var argument in Arguments)
         {
-            if (result.GetResult(argument)?.Tokens is [var token])
+            foreach (var token in result.GetResult(argument)?.Tokens ?? [])
                 positional.Enqueue(token.Value);
         }
 
@@ -82,8 +82,9 @@ internal sealed class RemoteCommand : Command
             }
             else if (value is not null || (HasPosition(argument) && positional.TryDequeue(out value)))
             {
-                switches.Add(argument.Switches[0]);
-                switches.Add(value);
+                switches.AddRange(argument.Switches[0], value);
+                while (argument.IsRepeatable && positional.TryDequeue(out value))
+                    switches.AddRange(argument.Switches[0], value);
             }
             else if (argument.IsRequired)
             {
@@ -130,13 +131,12 @@ internal sealed class RemoteCommand : Command
         if (!HasPosition(argument))
             return;
 
-        var positional = new Argument<string>(argument.ValueName)
-        {
-            Description = $"{argument.Description} Also as {option.Name}.",
-            // Optional for the parser even if it is required, because the option can replace it.
-            Arity = ArgumentArity.ZeroOrOne,
-            HelpName = argument.IsRequired ? argument.ValueName : null,
-        };
+        System.CommandLine.Argument positional =
+            argument.IsRepeatable ? new Argument<string[]>(argument.ValueName) : new Argument<string>(argument.ValueName);
+        positional.Description = $"{argument.Description} Also as {option.Name}.";
+        // Optional for the parser even if it is required, because the option can replace it.
+        positional.Arity = argument.IsRepeatable ? ArgumentArity.ZeroOrMore : ArgumentArity.ZeroOrOne;
+        positional.HelpName = argument.IsRequired ? argument.ValueName : null;
         positional.CompletionSources.Add(_ => ListValues());
         Add(positional);
 

@@ -4,6 +4,7 @@ using Akka.Actor;
 using HaActors.Actors.Admin;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Config;
 using HaActors.Host.Admin;
 using HaActors.Host.Admin.Management;
@@ -113,6 +114,8 @@ internal sealed class AdminNode : IAsyncDisposable
             Receive<AdminMessages.GetNodes>(_ => Sender.Tell(new AdminMessages.NodeTable([])));
             Receive<AdminMessages.GetVips>(_ => Sender.Tell(new Status.Failure(new RejoiningException("rejoining"))));
             Receive<AdminMessages.MoveVip>(_ => Sender.Tell(new AdminMessages.ChangeResult(false, "no such VIP")));
+            Receive<DiagnosisMessages.GetFailures>(_ => Sender.Tell(new DiagnosisMessages.FailureGroups([Fail("db"), Fail("other")])));
+            Receive<CacheMessages.Purge>(_ => Sender.Tell(new AdminMessages.ChangeResult(true, "purged")));
             Receive<IIntentQuery>(command =>
             {
                 commands.Enqueue(command);
@@ -121,5 +124,7 @@ internal sealed class AdminNode : IAsyncDisposable
                 Sender.Tell(new AdminMessages.ChangeResult(true, "done"));
             });
         }
+
+        private static FailureGroup Fail(string backend) => new("h1", new("www", backend, "s1", 502, "reset"), "", 1, [new(0, "", "")]);
     }
 }

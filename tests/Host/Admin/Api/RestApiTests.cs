@@ -43,7 +43,8 @@ public sealed class RestApiTests : IAsyncLifetime
         }
 
         Assert.Equal(
-            "ban add, ban remove, ban show, cache purge, lb set-server, node drain, node undrain, server drain, server undrain",
+            "ban add, ban remove, ban show, cache purge, lb set-server, node drain, node undrain, server canary, server drain, "
+            + "server undrain",
             string.Join(", ", permitted.Order(StringComparer.Ordinal)));
     }
 

@@ -26,6 +26,7 @@ public sealed class CommandJsonTests
             Warning = "w",
             Confirmation = new("q", ["-f"]),
             IsUnchanged = true,
+            ExitStatus = 7,
             Table = new(["h"], [["a"], ["b"]]),
         };
 

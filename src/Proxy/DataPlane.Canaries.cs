@@ -1,0 +1,15 @@
+using System.Collections.Immutable;
+using HaActors.Net.Model;
+using HaActors.Net.Traffic.Canaries;
+
+namespace HaActors.Proxy;
+
+// Reads the counts of server canary.
+public sealed partial class DataPlane
+{
+    internal ImmutableArray<CanaryCounts> ReadCanaryCounts(CanaryShare step)
+    {
+        lock (_lock)
+            return [.. _pools.Shared.Values.Where(backend => backend.Canary?.Step == step).Select(backend => backend.Canary!.Read())];
+    }
+}
