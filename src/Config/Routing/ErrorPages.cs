@@ -15,6 +15,8 @@ internal static class ErrorPages
     /// <summary>A response, including its headers, must fit in one 16 kB buffer.</summary>
     public const int MaxFileSize = 15_000;
 
+    private const string BuiltInPage = "the built-in page";
+
     private static readonly string KeyRule =
         $"the key must be one of {string.Join(", ", ErrorResponses.FileStatuses)}, or a range such as 500-599";
 
@@ -60,8 +62,19 @@ internal static class ErrorPages
         return first <= last ? (first, last) : null;
     }
 
+    /// <summary>Reads a page that is only a body. Returns an empty text if it is unusable.</summary>
+    public static string ReadHtml(ConfigReadContext reading, ConfigScalar file, string key, string substitute = BuiltInPage)
+    {
+        if (TryOmit(reading, file, key, substitute) || FileEncodings.ReadText(reading, file, MaxFileSize) is not { } text)
+            return "";
+        reading.RecordFile(file.Path, file.Text);
+        if (text.Trim() is "" or ['H', 'T', 'T', 'P', '/', ..])
+            reading.Fail(file, "must be an HTML page, without a status line or headers");
+        return text;
+    }
+
     /// <summary>Returns true if a start leaves out the page, because it is missing or too large.</summary>
-    public static bool TryOmit(ConfigReadContext reading, ConfigScalar file, string key, string substitute = "the built-in page")
+    private static bool TryOmit(ConfigReadContext reading, ConfigScalar file, string key, string substitute)
     {
         if (!reading.OmitsUnusablePages || DescribeOmission(file.Text, substitute) is not { } omission)
             return false;
@@ -95,7 +108,7 @@ internal static class ErrorPages
     /// <summary>Returns content that <see cref="ErrorResponses.TryFromFile"/> accepts, or null.</summary>
     private static byte[]? Load(Section section, ConfigScalar file)
     {
-        if (TryOmit(section.Reading, file, "error-files"))
+        if (TryOmit(section.Reading, file, "error-files", BuiltInPage))
             return null;
         if (section.Reading.ReadFile(file, name => InputFile.ReadBytes(name, MaxFileSize)) is not { } bytes)
             return section.Reading.IsOffline ? [] : null;

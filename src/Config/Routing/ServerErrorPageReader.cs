@@ -49,13 +49,7 @@ internal static class ServerErrorPageReader
 
     private static ImmutableArray<byte> Load(ConfigScalar file, ConfigReadContext reading)
     {
-        if (ErrorPages.TryOmit(reading, file, PagesKey, "the server's own page"))
-            return [];
-        if (FileEncodings.ReadText(reading, file, ErrorPages.MaxFileSize) is not { } text)
-            return [];
-        reading.RecordFile(file.Path, file.Text);
-        if (text.Trim() is "" or ['H', 'T', 'T', 'P', '/', ..])
-            reading.Fail(file, "must be an HTML page, without a status line or headers");
+        var text = ErrorPages.ReadHtml(reading, file, PagesKey, "the server's own page");
         if (text.Contains("%[unique-id]", StringComparison.Ordinal))
             reading.Warnings.Add($"{file.Path}: %[unique-id] is sent as text, because only error-files replace it ({file.Source})");
         return [.. Encoding.UTF8.GetBytes(text)];

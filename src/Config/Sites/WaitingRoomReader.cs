@@ -17,7 +17,8 @@ internal static class WaitingRoomReader
         var conditions = route.GetList("waiting-room-admit").RemoveAll(line => line.Text.Length == 0);
         if (isOn)
         {
-            return new WaitingRoomSettings(file is null ? [] : [.. ReadPage(file, route.Reading)])
+            var page = file is null ? "" : ErrorPages.ReadHtml(route.Reading, file, "waiting-room-page");
+            return new WaitingRoomSettings([.. Encoding.UTF8.GetBytes(page)])
             {
                 Admitted = conditions.IsEmpty ? null : ReadConditions(conditions, route),
             };
@@ -68,17 +69,5 @@ internal static class WaitingRoomReader
         }
 
         return condition;
-    }
-
-    private static byte[] ReadPage(ConfigScalar file, ConfigReadContext reading)
-    {
-        if (ErrorPages.TryOmit(reading, file, "waiting-room-page"))
-            return [];
-        if (FileEncodings.ReadText(reading, file, ErrorPages.MaxFileSize) is not { } text)
-            return [];
-        reading.RecordFile(file.Path, file.Text);
-        if (text.Trim() is "" or ['H', 'T', 'T', 'P', '/', ..])
-            reading.Fail(file, "must be an HTML page, without a status line or headers");
-        return Encoding.UTF8.GetBytes(text);
     }
 }
