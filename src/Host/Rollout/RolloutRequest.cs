@@ -38,7 +38,7 @@ internal closed record RolloutRequest
     /// <inheritdoc cref="Introductions"/>
     public sealed record Introduce(Introduction Sender) : RolloutRequest;
 
-    /// <summary>Revokes the node's join tokens, and returns their number. Release 0.12 returns an error.</summary>
+    /// <summary>Revokes the node's join tokens, and returns their number.</summary>
     public sealed record Revoke(string Id) : RolloutRequest;
 
     /// <summary>Reloads the node's own file, or only validates it.</summary>
@@ -63,7 +63,7 @@ internal closed record RolloutRequest
     /// <param name="Digests">By path: that of the content, or the <see cref="OriginalFile.ChangeDigest"/>.</param>
     public sealed record CompareFiles(Revision Known, Dictionary<string, string> Digests) : RolloutRequest;
 
-    /// <summary>Compares the node's environment variables with the sender's. Release 0.12 returns an error.</summary>
+    /// <summary>Compares the node's environment variables with the sender's.</summary>
     /// <param name="Digests">By name.</param>
     /// <param name="Endpoints">Those of all members.</param>
     public sealed record CompareVariables(Dictionary<string, string> Digests, string[] Endpoints) : RolloutRequest;

@@ -51,7 +51,7 @@ public sealed partial record ProxyHandoff(
 /// <summary>A running worker and the node's ends of its sockets.</summary>
 public sealed record HeldWorker(int Id, int Generation, bool IsRetired, int Output, int Control, int Lifeline)
 {
-    /// <summary>The build of the program that it runs. Null for a worker that has outlasted several upgrades.</summary>
+    /// <summary>The build of the program that it runs. Null only for a worker without <see cref="DeliversMail"/>.</summary>
     public Guid? Build { get; init; }
 
     public bool HasTransparentSockets { get; init; }

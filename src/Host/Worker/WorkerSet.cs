@@ -131,10 +131,10 @@ internal sealed partial class WorkerSet(ControlThread control, Action<string> on
             CopyStickEntries(worker, to);
     }
 
-    /// <summary>Lets the old workers end the idle sessions of a dead server. One without a known build cannot.</summary>
+    /// <summary>Lets the old workers end the idle sessions of a dead server.</summary>
     public void SendToOld(KeepAliveChange change)
     {
-        foreach (var worker in _old.Where(worker => worker.Build is not null))
+        foreach (var worker in _old)
             _ = worker.PostAsync(old => old.CallOr(false, new WorkerRequest.WatchServers(change)));
     }
 
