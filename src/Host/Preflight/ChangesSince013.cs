@@ -22,6 +22,11 @@ internal sealed class ChangesSince013(ConfigResult read) : ReleaseChanges(read)
         new(
             Backends(backend => backend.Check?.Probe.Role is { Required: DatabaseRole.Primary, IsSingleWriter: false, Manager: null }),
             "drain and maint now close the sessions of the primary, except in Galera. server drain --wait gives them 10 s"),
+        new(
+            Frontends(frontend => frontend.Http?.ListReplacedHeaders().Any(name => name.Contains('-')) == true).Concat(
+                Backends(backend => backend.Http.Route is null && backend.Http.ListReplacedHeaders().Any(name => name.Contains('-')))),
+            "a rule that sets or deletes a header such as X-User now also removes X_User. "
+                + "If a server needs that spelling, add set-header X_User %[fhdr(X_User)]"),
     ];
 
     private IEnumerable<Change> ListClosedFolders() =>

@@ -33,6 +33,9 @@ public abstract record HttpRuleSettings
     /// Complete responses that replace the built-in error pages, by status (HAProxy <c>errorfile</c>). The backend's take precedence.
     /// </summary>
     public ImmutableDictionary<int, ImmutableArray<byte>> ErrorFiles { get; init; } = ImmutableDictionary<int, ImmutableArray<byte>>.Empty;
+
+    /// <summary>See <see cref="HttpAction.ReplacedHeader"/>.</summary>
+    public IEnumerable<string> ListReplacedHeaders() => Rules.Select(rule => rule.Action.ReplacedHeader).OfType<string>().Distinct();
 }
 
 /// <summary>The additional settings of a frontend in mode http.</summary>

@@ -43,7 +43,7 @@ internal sealed class ReservedHeaders(IEnumerable<string> names, IEnumerable<str
     {
         List<string> names = [.. settings.Rules.SelectMany(rule => rule.IdentityHeaders()), .. more];
         List<string> exactOnly = settings.ForwardedFor ? ["X-Forwarded-For", "X-Forwarded-Proto"] : [];
-        var replaced = settings.Rules.Select(rule => rule.Action.ReplacedHeader).OfType<string>().Distinct().ToArray();
+        var replaced = settings.ListReplacedHeaders().ToArray();
         if (settings is HttpPoolSettings { Route: { } route })
         {
             names.AddRange(route.IdentityHeaders);

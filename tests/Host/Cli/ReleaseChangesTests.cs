@@ -39,6 +39,24 @@ public sealed class ReleaseChangesTests
         Assert.Contains($"--since {release}: must be an earlier release, such as 0.13", $"{errors}");
     }
 
+    [Theory]
+    [InlineData("ha.frontends.db.rules = [\"set-header X-User a\"]", "frontend db")]
+    [InlineData("ha.backends.db.rules = [\"del-header X-User\"]", "backend db")]
+    [InlineData("ha.backends.db.rules = [\"del-header Cookie\", \"add-header X-User a\"]", null)]
+    [InlineData("ha.frontends.db.response-rules = [\"del-header X-User\"]", null)]
+    [InlineData("ha.sites.\"a.test\" { to = \"10.9.0.5:80\", https = off, rules = [\"del-header X-User\"] }", null)]
+    public void Rule_that_now_removes_spellings_with_underscores_is_named(string keys, string? subject)
+    {
+        var lines = Check($"{Plain}ha.frontends.db.mode = http\n{keys}", "--since", "0.13").Split('\n');
+
+        var line = lines.SingleOrDefault(each => each.Contains("X_User"));
+
+        if (subject is null)
+            Assert.Null(line);
+        else
+            Assert.Contains($"0.13: {subject}: a rule", line);
+    }
+
     private static string Check(string text, params string[] options)
     {
         using var files = new TempFiles();
