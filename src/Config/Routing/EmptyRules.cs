@@ -119,6 +119,15 @@ internal sealed partial class EmptyRules(ConfigObject real, ConfigObject marked)
                     yield return CreateError(value.Path, variable, "a value of a condition", line.Source);
             }
         }
+
+        foreach (var (path, value) in keys.Where(key => key.Path is [.., "rate-limit" or "waiting-room-admit"] or [.., "limits", _, "if"]))
+        {
+            foreach (var line in ListLines(path, value))
+            {
+                if (InspectCondition(RuleTokenizer.Scan(line.Text), path) is { } variable)
+                    yield return CreateError(value.Path, variable, "a value of a condition", line.Source);
+            }
+        }
     }
 
     /// <summary>Leaves out the lines in which an earlier value has taken the place of an optional variable.</summary>
@@ -153,6 +162,29 @@ internal sealed partial class EmptyRules(ConfigObject real, ConfigObject marked)
         catch (Exception error) when (error is FormatException or ArgumentException or NotSupportedException)
         {
             // The reader of the rule reports it.
+            return null;
+        }
+    }
+
+    /// <summary>Returns the variable that makes a limit count fewer requests, or a waiting room admit more.</summary>
+    private string? InspectCondition(Match[] words, string[] path)
+    {
+        var at = RuleTokenizer.FindCondition(words);
+        try
+        {
+            return path[^1] switch
+            {
+                "waiting-room-admit" => FindVariable(Inspect(words), Loss.Widens),
+                // Without its condition, a limit counts everything.
+                "if" when real.Find(path) is null || real.Find([.. path[..^1], "then"]) is ConfigScalar { Text: "log" } => null,
+                "if" => FindVariable(ParseCondition(words), Loss.Narrows),
+                _ when at == words.Length => null,
+                _ => FindVariable(ParseCondition(words[(at + 1)..]), words[at].Value == "if" ? Loss.Narrows : Loss.Widens),
+            };
+        }
+        catch (FormatException)
+        {
+            // The reader of the key reports it.
             return null;
         }
     }
