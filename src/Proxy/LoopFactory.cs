@@ -63,6 +63,7 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
         loop.Layers.Add(new SharedCompressors());
         loop.Layers.Add(new ZstandardPool(budget.Memory / budget.Loops));
         loop.Layers.Add(new PasswordChecks(loop));
+        loop.Layers.Add(new StreamAccess());
         loop.Layers.Add(new RuleEnvironment(loop.Memory, RouteRules.Source)
         {
             Rates = Limits.Tracked,

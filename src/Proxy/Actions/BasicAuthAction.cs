@@ -37,6 +37,8 @@ public sealed record BasicAuthAction(UserList Users, string Realm) : LoginAction
 
     private sealed class Compiled(UserList users, byte[] challenge) : CompiledLogin
     {
+        public override UserList Users => users;
+
         public override StageResult LogIn(RequestContext request, RequestContext input, scoped in MessageView view) =>
             request.Client.Connection.Loop.Layers.Get<PasswordChecks>().Authenticate(request, view, users, challenge);
 

@@ -46,6 +46,8 @@ internal sealed class SiteTable
 
     public bool IsRedirect(LoopSite? site) => site == _toHttps || site == _toHttpsUnlogged;
 
+    public LoopSite? FindByName(string name) => _byName.GetValueOrDefault(name);
+
     public LoopSite? Find(RequestHead head, ReadOnlySpan<byte> bytes) =>
         head.TryGetValue(bytes, "host"u8, out var host) && _byHost.TryFind(head.NormalizeHost(host, out var length)[..length], out var site)
             ? site

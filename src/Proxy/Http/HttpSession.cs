@@ -166,7 +166,9 @@ internal partial class HttpSession : Session, IPipelineClient
 
     public override void FollowReload(HashSet<LoopFrontend> needed)
     {
-        if (_phase is Phase.Tunnel or Phase.Lingering)
+        if (_transaction.Grant is { } grant && Loop.Layers.Get<StreamAccess>().IsRevoked(grant, this))
+            Kill(SessionOutcome.Killed);
+        if (_phase is Phase.Free or Phase.Tunnel or Phase.Lingering)
             return;
         if (_phase != Phase.Transaction)
             UseLatestFrontend();

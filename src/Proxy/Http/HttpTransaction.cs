@@ -90,6 +90,9 @@ internal sealed partial class HttpTransaction : IExchangeOwner
     /// <summary>The loop time at which to call <see cref="OnTimeout"/>.</summary>
     public long Deadline => Deadlines.Earliest;
 
+    /// <summary>Set while the response is a tunnel or an event stream.</summary>
+    public StreamGrant? Grant { get; private set; }
+
     public TransactionPhase State => _phase;
 
     public bool IsResponseComplete => _phase == TransactionPhase.Responding && Response.Body.IsDone;
@@ -199,6 +202,7 @@ internal sealed partial class HttpTransaction : IExchangeOwner
     public void End(SessionOutcome outcome, SessionPhase phase)
     {
         _phase = TransactionPhase.Ended;
+        Grant = null;
         Request.Unread.Clear();
         if (outcome == SessionOutcome.ClientReset && Request.Context?.Interceptor is not null)
             Client.Loop.Layers.Get<BackgroundRequests>().TakeOver(_session, Request, Response, Exchange, Accounting.Awaited);
@@ -297,9 +301,12 @@ internal sealed partial class HttpTransaction : IExchangeOwner
             case ResponseState.Started:
                 if (Response.IsPage)
                     Exchange.LimitWork(MaxPageMilliseconds);
+                if (Response.IsEndless)
+                    Grant = new StreamGrant(Context);
                 OnResponseStarted();
                 break;
             case ResponseState.Upgraded:
+                Grant = new StreamGrant(Context);
                 Exchange.SetWork(ServerWork.None);
                 _phase = TransactionPhase.Ended;
                 Next = AfterTransaction.Tunnel;
@@ -396,6 +403,7 @@ internal sealed partial class HttpTransaction : IExchangeOwner
     private void Finish()
     {
         Next = SelectNext();
+        Grant = null;
         ReleaseServer(keepsClient: Client.Protocol.IsPersistent ? Next == AfterTransaction.NextRequest : !Client.IsBroken);
         _phase = TransactionPhase.Ended;
         ReleaseRequest();

@@ -18,6 +18,9 @@ internal delegate void MessageEdit<in T>(T state, MessageChanges changes, scoped
 /// <summary>The behavior of an action on one loop. It must not allocate.</summary>
 internal abstract class CompiledAction
 {
+    /// <summary>The users whose password it requires, or null.</summary>
+    public virtual UserList? Users => null;
+
     /// <summary>Returns an action that only changes a message.</summary>
     public static CompiledAction Edit<T>(T state, MessageEdit<T> edit) => new Editor<T>(state, edit);
 

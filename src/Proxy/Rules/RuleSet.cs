@@ -50,6 +50,8 @@ internal sealed class RuleSet
         return false;
     }
 
+    public bool Any(Predicate<CompiledRule> matches) => Array.Exists(_rules, matches);
+
     /// <summary>Returns the rules at some positions, without compiling them again.</summary>
     public RuleSet Where(Func<int, bool> isKept) =>
         _rules.Where((_, i) => isKept(i)).ToArray() is [_, ..] kept ? new(kept, _seesChanges) : Empty;
