@@ -70,12 +70,12 @@ public sealed class AnsibleUpgradeTests(ITestOutputHelper output)
     private static void Upgrade(AnsibleSite site)
     {
         // The previous release does not know this key.
-        const string NewKey = "ha.frontend-defaults.accept-proxy-from = [10.0.0.50]\n";
+        const string NewKey = "ha.check-defaults.max-loss = 5s\n";
         site.Variables["haactors_package"] = site.Package;
         site.Write("cluster.conf.j2", $"{AnsibleSite.Configuration}{NewKey}ha.site-defaults.timeot = 5s");
         var refusal = site.Play(2, "--check");
         Assert.Contains("timeot: unknown key", refusal);
-        Assert.DoesNotContain("accept-proxy-from", refusal);
+        Assert.DoesNotContain("max-loss", refusal);
         site.Write("cluster.conf.j2", AnsibleSite.Configuration + Wiki + NewKey);
         var processes = Hosts.Select(site.ProcessOf).ToList();
         Assert.Contains($"haactors {Previous} -> ", site.Play(0, "--check"));
