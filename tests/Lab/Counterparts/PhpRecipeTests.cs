@@ -29,6 +29,9 @@ public sealed class PhpRecipeTests
         Assert.Contains("fish-for-cats", Curl("wiki", "/rest.php/v1/page/Cats%2FFood"));
         AssertClosed(
             "wiki", "/autoload.php", "/mw-config/", "/maintenance/README", "/vendor/composer/installed.json", "/images/deleted/a.png");
+        AssertStatus(200, "wiki", "/images/f/f7/Plan.png");
+        Write("php/private-wiki", "");
+        AssertStatus(403, "wiki", "/images/f/f7/Plan.png");
 
         Curl("notes", "/doku.php", "-d", "id=cats&do=save&wikitext=fish-for-cats");
         AssertPage("notes", "/cats", "fish-for-cats");

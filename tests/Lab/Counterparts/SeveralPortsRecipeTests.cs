@@ -16,6 +16,9 @@ public sealed class SeveralPortsRecipeTests
         Require("/usr/sbin/vsftpd", "/usr/bin/lftp");
         using var site = new RecipeSite("lb1", "lb2");
         Run("s1", "mkdir files empty; head -c 3000000 /dev/urandom >files/data");
+        Run("s1", "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=ftp -out ftp.pem -keyout ftp.key");
+        var recipe = ReadBlock(Page, "text", "pasv_address")
+            .Replace("/etc/ssl/certs/ftp.pem", PathOf("ftp.pem")).Replace("/etc/ssl/private/ftp.key", PathOf("ftp.key"));
         Write("vsftpd.conf", $"""
             listen=YES
             anonymous_enable=YES
@@ -23,18 +26,23 @@ public sealed class SeveralPortsRecipeTests
             ftp_username=daemon
             secure_chroot_dir={PathOf("empty")}
             seccomp_sandbox=NO
-            {ReadBlock(Page, "text", "pasv_address")}
+            allow_anon_ssl=YES
+            force_anon_logins_ssl=YES
+            force_anon_data_ssl=YES
+            {recipe}
             """);
         Serve("s1", 21, "exec vsftpd vsftpd.conf");
         Serve("s2", 21, "exec vsftpd vsftpd.conf");
         site.Start($"ha.vips.main.addresses = [\"{Vip}/24\"]\n" + ReadBlock(Page, "hocon", "ha.services.ftp"));
         var owner = site.AwaitOwner(Vip);
         var next = site.Cluster.Nodes.Single(node => node != owner);
-        Run("client", $"for turn in 1 2 3 4; do curl -fsS --disable-epsv ftp://{Vip}/data | cmp - files/data; done");
+        Run("client", $"for turn in 1 2 3 4; do curl -fksS --ssl-reqd --disable-epsv ftp://{Vip}/data | cmp - files/data; done");
+        Assert.Contains("530", Run("client", $"curl -sS ftp://{Vip}/data 2>&1 || true"));
 
         // Without retries, lftp cannot hide a lost login.
         Spawn("client", "lftp", $"""
-            exec lftp -c 'set cmd:fail-exit yes; set net:max-retries 1; open {Vip}; get data -o before
+            exec lftp -c 'set cmd:fail-exit yes; set net:max-retries 1; set ssl:verify-certificate no
+            open -u ftp,secret {Vip}; get data -o before
             !while test ! -e moved; do sleep 0.2; done
             get data -o after'
             """).Dispose();

@@ -15,7 +15,11 @@ install_mediawiki() {
     php /usr/share/mediawiki/maintenance/install.php --dbtype sqlite --dbpath "$PWD/mediawiki" --confpath /etc/mediawiki \
         --server http://wiki.example.com --scriptpath '' --pass a-long-secret-42 Wiki ann
     echo '$wgArticlePath = "/wiki/$1"; $wgJobRunRate = 0;' >>/etc/mediawiki/LocalSettings.php
-    chown -R www-data: mediawiki
+    echo "\$wgGroupPermissions['*']['read'] = !file_exists('$PWD/private-wiki');" >>/etc/mediawiki/LocalSettings.php
+    mkdir pictures
+    cp /usr/share/mediawiki/resources/assets/poweredby_mediawiki_88x31.png pictures/Plan.png
+    php /usr/share/mediawiki/maintenance/importImages.php pictures
+    chown -R www-data: mediawiki /var/lib/mediawiki/cache /var/lib/mediawiki/images
 }
 
 install_dokuwiki() {
