@@ -34,7 +34,7 @@ internal sealed class PairHandover(PairMember writer, WriterHistory? former, Tim
             return true;
         // A full server has admitted other clients already.
         if (writer.Report is not { } report)
-            return writer.Result?.Last.Refusal?.Kind == RefusalKind.Full;
+            return writer.Check?.Last.Refusal?.Kind == RefusalKind.Full;
         if (report.HasBacklog && _waiver is not { SkipsBacklog: true })
             return false;
         if (former is null || _waiver is not null)

@@ -39,10 +39,10 @@ internal sealed class PairMember(string name)
     public string Name => name;
 
     /// <summary>Null before its first check.</summary>
-    public HealthMessages.ServerChecked? Result { get; private set; }
+    public HealthMessages.ServerChecked? Check { get; private set; }
 
     /// <summary>Null unless its last probe has passed.</summary>
-    public PairState? Report => Result?.Last.Pair;
+    public PairState? Report => Check?.Last.Pair;
 
     /// <summary>The report of its last reply; null if it has none, or cannot belong to a pair.</summary>
     public PairState? LastReport { get; private set; }
@@ -50,7 +50,7 @@ internal sealed class PairMember(string name)
     /// <summary>True if its last reply was that of a replica, of Galera or of a group.</summary>
     public bool IsOutsider { get; private set; }
 
-    public bool IsAway => Result is { State: HealthState.Down, Last: { Pair: null, Refusal: null, IsOwnLinkDown: false } };
+    public bool IsAway => Check is { State: HealthState.Down, Last: { Pair: null, Refusal: null, IsOwnLinkDown: false } };
 
     /// <summary>True if its last report shows no running channel from another member.</summary>
     public bool IsStopped { get; set; }
@@ -71,7 +71,7 @@ internal sealed class PairMember(string name)
 
     public void Update(HealthMessages.ServerChecked? result, bool isWithdrawn, long readyAt)
     {
-        Result = result;
+        Check = result;
         if (result?.Last is { Ok: true } or { Code: ProbeCode.L7ROLE })
         {
             LastReport = result.Last.Pair;

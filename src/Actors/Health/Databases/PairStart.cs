@@ -12,6 +12,7 @@ internal sealed class PairStart(TimeProvider time)
     // The first position of each spare server that the writer has not applied yet.
     private readonly Dictionary<string, WriterPosition> _unapplied = [];
 
+    /// <summary>The result of comparing the remembered writer with another server.</summary>
     public enum Verdict
     {
         /// <summary>The remembered writer has the other server's later writes, or the two cannot be compared.</summary>

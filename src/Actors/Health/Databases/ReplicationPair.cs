@@ -89,7 +89,7 @@ internal sealed class ReplicationPair(TimeProvider time)
 
         if (_handover is { } handover)
         {
-            var former = Find(handover.Former?.Writer)?.Result;
+            var former = Find(handover.Former?.Writer)?.Check;
             handover.Former?.Add(former?.Last, _maxLoss);
             var isServed = choice.PeerVotes.Any(vote => vote.Server == writer.Name && vote.HasTakenOver);
             _handover = isServed || handover.IsComplete(former) ? null : handover;
@@ -162,7 +162,7 @@ internal sealed class ReplicationPair(TimeProvider time)
     // A replica that is promoted after the primary's failure is no evidence, even if both have a channel to the other.
     private bool IsEvident(BackendSettings backend, List<ServerSettings> servers, string? writer)
     {
-        if (_members.Count < 2 || _members.Exists(member => member.Result is null) || (writer is not null && Find(writer)?.Report is null))
+        if (_members.Count < 2 || _members.Exists(member => member.Check is null) || (writer is not null && Find(writer)?.Report is null))
             return false;
         var known = _members.FindAll(member => member.LastReport is not null);
         return servers.Exists(server => backend.RoleOf(server)!.IsSingleWriter)
@@ -187,7 +187,7 @@ internal sealed class ReplicationPair(TimeProvider time)
             _members.ForEach(each => each.Waiver = null);
         }
 
-        _history.Add(Find(writer)?.Result?.Last, _maxLoss);
+        _history.Add(Find(writer)?.Check?.Last, _maxLoss);
     }
 
     /// <param name="first">The remembered writer, or else the server that the configuration prefers.</param>
@@ -230,7 +230,7 @@ internal sealed class ReplicationPair(TimeProvider time)
             else
                 choice = succession.Judge(choice, member);
             // A writer that has just returned resumes, because it has all writes.
-            if (member != writer && member.Fault == PairFault.None && writer?.Result is { State: HealthState.GoingUp })
+            if (member != writer && member.Fault == PairFault.None && writer?.Check is { State: HealthState.GoingUp })
                 member.SetFault(PairFault.Trailing, now);
         }
 
