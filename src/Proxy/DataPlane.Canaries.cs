@@ -4,7 +4,7 @@ using HaActors.Net.Traffic.Canaries;
 
 namespace HaActors.Proxy;
 
-// Reads the counts of server canary.
+/// <summary>Reads the counts of <c>server canary</c>.</summary>
 public sealed partial class DataPlane
 {
     internal ImmutableArray<CanaryCounts> ReadCanaryCounts(CanaryShare step)
