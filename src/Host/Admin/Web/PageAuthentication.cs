@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using System.Security.Principal;
 using System.Text;
 using HaActors.Actors.Admin;
-using HaActors.Actors.Model;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
@@ -29,8 +28,6 @@ internal sealed partial class PageAuthentication(
         .. viewers.Select(login => (HashOf(login), Array.Empty<string>())),
     ];
     private readonly LoginThrottle _throttle = new(time);
-
-    public static Audience AudienceOf(HttpContext context) => context.User.IsInRole(Operator) ? Audience.Operator : Audience.Viewer;
 
     /// <summary>Responds with 401 unless the request has valid credentials.</summary>
     public async Task AuthenticateAsync(HttpContext context, RequestDelegate next)

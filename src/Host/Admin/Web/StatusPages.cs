@@ -333,7 +333,7 @@ internal sealed partial class StatusPages : IAsyncDisposable
 
     private async Task<CommandResult> ShowAsync(HttpContext context, PbmCommand table, RowFormat format)
     {
-        var console = _console?.For(PageAuthentication.AudienceOf(context));
+        var console = _console?.For(PageAudience.Of(context));
         return console is null ? NotInService : await console.ExecuteAsync(() => table.ReadTable!(console, format));
     }
 

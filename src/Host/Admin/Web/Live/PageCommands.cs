@@ -109,7 +109,7 @@ internal sealed partial class PageCommands(Func<NodeConsole?> console, Func<Aler
 
     private async Task RespondAsync(HttpContext context, Func<NodeConsole, Task<CommandResult>> query)
     {
-        var node = console()?.For(PageAuthentication.AudienceOf(context));
+        var node = console()?.For(PageAudience.Of(context));
         var result = node is null ? new CommandResult(false, "this node is not in service yet") : await query(node);
         RestApi.AddWarning(context.Response, result);
         await WriteResponseAsync(context, result.Ok ? StatusCodes.Status200OK : StatusCodes.Status409Conflict, result.Text);
