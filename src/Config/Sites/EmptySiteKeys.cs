@@ -11,17 +11,22 @@ internal static class EmptySiteKeys
     /// <param name="real">The configuration as it was read.</param>
     public static ConfigScalar? FindLost(string[] path, ConfigValue marked, ConfigObject real, Predicate<string> isMark)
     {
-        if (FindKey(path) is not { } key || !key.Has(KeyTraits.Access | KeyTraits.Restricts) || ConfigSchema.IsRuleList(key.Name))
+        if (FindGuard(path) is not { } key)
             return null;
         var lost = SiteEntries.ItemsOf(marked).OfType<ConfigScalar>().FirstOrDefault(item => isMark(item.Text));
-        // A shorter list of allow or php-scripts admits fewer.
-        if (marked is ConfigList && key.Name is not ("allow" or "php-scripts"))
+        if (marked is ConfigList && IsOpenedByLostItem(path))
             return lost;
         // An earlier value or an inherited guard takes the place of an optional variable, except where the levels add up.
         var inherits = key.Merge is KeyMerge.PerRequest or KeyMerge.PerTarget || path is not [_, _, _, "paths", ..];
         var used = inherits ? ConfigDefaults.FindEffective(real, path)?.Value : real.Find(path);
         return used is null || RouteReader.IsEmpty(used) ? lost : null;
     }
+
+    /// <summary>True if a shorter list at this path admits more. One of <c>allow</c> or <c>php-scripts</c> admits fewer.</summary>
+    public static bool IsOpenedByLostItem(string[] path) => FindGuard(path) is { Name: not ("allow" or "php-scripts") };
+
+    private static SiteKey? FindGuard(string[] path) =>
+        FindKey(path) is { } key && key.Has(KeyTraits.Access | KeyTraits.Restricts) && !ConfigSchema.IsRuleList(key.Name) ? key : null;
 
     private static SiteKey? FindKey(string[] path) => path switch
     {

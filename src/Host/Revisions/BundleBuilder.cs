@@ -5,6 +5,7 @@ using HaActors.Config.Mailboxes;
 using HaActors.Config.Routing;
 using HaActors.Config.Syntax;
 using HaActors.Config.Tls;
+using HaActors.Config.Validation;
 
 namespace HaActors.Host.Revisions;
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using HaActors.Config;
-using HaActors.Config.Routing;
 using HaActors.Config.Validation;
 using HaActors.Host.State;
 using HaActors.Net.Native;

@@ -22,6 +22,7 @@ public sealed class EmptySiteKeyTests
     [InlineData("paths.\"/a\".rate-limit = ${?HA_UNSET}", "rate-limit")]
     [InlineData("deny = [10.0.0.0/8, ${?HA_UNSET}]", "deny")]
     [InlineData("deny = ${?HA_UNSET}", "deny")]
+    [InlineData("deny = ${?HA_UNSET} [10.0.0.0/8]", "deny")]
     [InlineData("paths.\"/a\".respond = ${?HA_UNSET}", "respond")]
     [InlineData("paths.\"/a\" { root = /usr, internal = ${?HA_UNSET} }", "internal")]
     [InlineData(Login + ", forward-auth-headers = [${?HA_UNSET}]", "forward-auth-headers")]
@@ -37,6 +38,7 @@ public sealed class EmptySiteKeyTests
     [InlineData($"paths {{ \"/a\".{Office}, \"/a/b\".allow = [], \"/a.css\".allow = [] }}")]
     [InlineData($"paths {{ \"/*/a/b\".allow = [], \"/*/a\".{Office} }}")]
     [InlineData("deny = 10.0.0.0/8, deny = ${?HA_UNSET}")]
+    [InlineData("allow = ${?HA_UNSET} [10.0.0.0/8]")]
     [InlineData("allow = [10.0.0.0/8, ${?HA_UNSET}], health = ${?HA_UNSET}")]
     public void Exemption_and_harmless_variable_are_accepted(string keys) => TestConfig.ReadValid(Site(keys));
 

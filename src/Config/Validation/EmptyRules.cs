@@ -1,10 +1,11 @@
 using System.Text.RegularExpressions;
+using HaActors.Config.Routing;
 using HaActors.Config.Sites;
 using HaActors.Config.Syntax;
 using HaActors.Net.Model;
 using HaActors.Proxy.Actions;
 
-namespace HaActors.Config.Routing;
+namespace HaActors.Config.Validation;
 
 /// <summary>
 /// Finds the rules that could admit more clients because a variable is empty or unset. It reads the text again with a mark in place of
@@ -45,9 +46,10 @@ internal sealed partial class EmptyRules(ConfigObject real, ConfigObject marked)
             return names.SelectMany(name => Find(text, real, [name]));
         // A mark is a text, so it cannot stand for a list that is joined to another.
         return from assignment in text.Assignments
-               where assignment.Path is ["ha", .., "rules" or "connection-rules"]
+               let isRules = assignment.Path is ["ha", .., "rules" or "connection-rules"]
+               where isRules || EmptySiteKeys.IsOpenedByLostItem([.. assignment.Path])
                where Substitutions.FindPaths(assignment.ValueText).Any(path => path[0] == single)
-               select CreateError(assignment.DottedPath, single, "rules", assignment.Source);
+               select CreateError(assignment.DottedPath, single, isRules ? "rules" : "values", assignment.Source);
     }
 
     private static ConfigError CreateError(string path, string variable, string lost, string source) => new(

@@ -1,6 +1,6 @@
 using HaActors.Tests.Shared;
 
-namespace HaActors.Config.Tests.Routing;
+namespace HaActors.Config.Tests.Validation;
 
 public sealed class EmptyRulesTests
 {
