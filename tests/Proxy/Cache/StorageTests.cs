@@ -165,11 +165,11 @@ public sealed class StorageTests
     [Fact]
     public void Rewritten_targets_of_one_url_are_separate()
     {
-        using var site = new CacheFixture(http: new() { Rules = [new(null, new SetPathAction("/%[hdr(x-tenant)]"))] });
-        site.Forward(Request("/", "X-Tenant: a"), Response(Fresh, "a"));
+        using var site = new CacheFixture(http: new() { Rules = [new(null, new SetPathAction("/%[hdr(x-edition)]"))] });
+        site.Forward(Request("/", "X-Edition: a"), Response(Fresh, "a"));
 
-        Assert.Equal("b", site.Forward(Request("/", "X-Tenant: b"), Response(Fresh, "b")).Body);
-        Assert.Equal("a", site.Get("/", "X-Tenant: a").Body);
+        Assert.Equal("b", site.Forward(Request("/", "X-Edition: b"), Response(Fresh, "b")).Body);
+        Assert.Equal("a", site.Get("/", "X-Edition: a").Body);
     }
 
     [Theory]

@@ -4,6 +4,7 @@ using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Akka.Actor;
 using HaActors.Actors.Admin;
 using HaActors.Actors.Admin.Haproxy;
@@ -172,7 +173,10 @@ public sealed class StatusPagesTests : IAsyncLifetime
     public async Task Root_url_serves_the_tables_to_clients_that_do_not_accept_html()
     {
         _pages.Console = Console();
-        Assert.Equal(await _client.GetStringAsync("/tables"), await _client.GetStringAsync("/"));
+        Assert.Equal(await ReadWithoutUptime("/tables"), await ReadWithoutUptime("/"));
+
+        // The uptime may advance between the two requests.
+        async Task<string> ReadWithoutUptime(string path) => Regex.Replace(await _client.GetStringAsync(path), "uptime = [^<]+", "");
     }
 
     [Fact]
