@@ -13,8 +13,6 @@ internal sealed class ScopeCheck
 {
     public const string OwnSites = "own-sites";
 
-    private static readonly IPNetwork LinkLocal = IPNetwork.Parse("169.254.0.0/16");
-
     private readonly TokenScope _scope;
     private readonly NodeConsole _console;
     private readonly ServiceMap _map;
@@ -55,13 +53,8 @@ internal sealed class ScopeCheck
             return null;
         if (ServerEntry.TryParse(address) is not { } target || !IPAddress.TryParse(target.Host, out var host) || host.IsIPv4MappedToIPv6)
             return Refuse($"its new servers need an IP address and a port, which {address} is not");
-        if (LinkLocal.Contains(host) || ListAdminPorts().Contains(target.Port))
-            return Refuse($"{address} is link-local, or has the port of an admin interface");
-
-        var servers = _console.Settings.Backends.Where(backend => !_own.Contains(backend.Name)).SelectMany(backend => backend.Servers);
-        return servers.Any(server => server.Port == target.Port && MayBeSameHost(server, host))
-            ? Refuse($"{address} is a server of another site or service")
-            : null;
+        var foreign = new ForeignTargets(_console.Settings, _console.Loaded.Settings!, _own);
+        return foreign.Describe(new IPEndPoint(host, target.Port)) is { } reason ? Refuse($"{address} {reason}") : null;
     }
 
     /// <summary>For <c>cache purge</c>, which accepts only one of the arguments.</summary>
@@ -74,30 +67,15 @@ internal sealed class ScopeCheck
             ?? new SiteIndex(_console.Settings.Sites).Find(host);
 
         // A wildcard also covers the names below it, which can be sites of their own.
-        var covered = _console.Settings.Sites.Where(each => owner is not null
-            && (each == owner || owner.Hosts.Any(name => name is ['*', ..] && each.Hosts.Any(other => IsBelow(other, name)))));
-        var purged = owner?.Hosts.Contains(host) == true ? covered : covered.Where(each => each == owner);
+        var names = owner?.Hosts.Contains(host) == true ? owner.Hosts : [host];
+        var purged = _console.Settings.Sites.Where(each => owner is not null
+            && (each == owner || names.Any(name => name is ['*', ..] && each.Hosts.Any(other => IsBelow(other, name)))));
         return host.Length > 0 && AreOwn([.. purged.SelectMany(_map.BackendsOf)])
             ? null
             : Refuse("a purge must name one of their host names or backends, and cover no other site");
     }
 
     private static bool IsBelow(string host, string wildcard) => host.EndsWith(wildcard[1..], StringComparison.Ordinal);
-
-    private bool MayBeSameHost(ServerSettings server, IPAddress host)
-    {
-        if (!IPAddress.TryParse(server.Host, out var known))
-            return server.Host == "localhost" && IsThisNode(host);
-        return known.Equals(host) || (IsThisNode(known) && IsThisNode(host));
-    }
-
-    private bool IsThisNode(IPAddress address) => IPAddress.IsLoopback(address) || address.Equals(_console.Settings.Node.Address);
-
-    private IEnumerable<int?> ListAdminPorts()
-    {
-        var admin = _console.Admin;
-        return [admin.Pbm.Endpoint?.Port, admin.Http?.Endpoint.Port, (admin.HaproxySocket?.Endpoint as IPEndPoint)?.Port];
-    }
 
     private bool AreOwn(IReadOnlyList<string> backends) => backends.Count > 0 && backends.All(_own.Contains);
 

@@ -11,7 +11,10 @@ public sealed class LimitedTokenTests : IAsyncLifetime
         ha.sites {
           "own.test" { https = off, to = ["10.0.0.21:80", "10.0.0.22:80"], cache { } }
           "other.test" { https = off, to = ["10.0.0.22:80", "10.0.0.23:80", "127.0.0.1:8080"], cache { } }
+          "*.own.test" { https = off, to = "10.0.0.25:80", cache { } }
+          "guest.team.own.test" { https = off, to = "app.localhost:8090", cache { } }
         }
+        ha.vips.web { id = 51, addresses = ["10.77.0.100/24"] }
         ha.frontends.db { bind = "*:5432", backend = db }
         ha.backends.db.servers.s1.address = "10.0.0.31:5432"
         ha.admin.http.tokens.admin { level = deploy, sites = ["own.test"], services = [db] }
@@ -93,6 +96,31 @@ public sealed class LimitedTokenTests : IAsyncLifetime
 
         Assert.Equal(403, await _node.StatusAsync("GET /v1/lb/errors?site=other.test"));
         Assert.Empty(_node.Commands);
+    }
+
+    [Theory]
+    [InlineData("10.0.0.24:80", 200)]
+    [InlineData("10.0.0.24:8090", 200)]
+    [InlineData("10.77.0.11:8081", 200)]
+    [InlineData("127.0.0.1:80", 403)]
+    [InlineData("10.77.0.11:5432", 403)]
+    [InlineData("10.77.0.100:80", 403)]
+    [InlineData("10.77.0.100:8080", 403)]
+    [InlineData("127.0.0.1:8090", 403)]
+    public async Task New_server_is_neither_a_frontend_nor_another_sites_server_under_another_address(string address, int status) =>
+        Assert.Equal(
+            status, await _node.StatusAsync($$"""POST /v1/lb/add-server {"backend":"db","server":"new","address":"{{address}}"}"""));
+
+    [Theory]
+    [InlineData("a.own.test", 200)]
+    [InlineData("*.blog.own.test", 200)]
+    [InlineData("*.own.test", 403)]
+    [InlineData("*.team.own.test", 403)]
+    public async Task Purge_below_a_wildcard_covers_no_other_site(string site, int status)
+    {
+        Assert.True((await _node.ReloadAsync($"{Settings}\nha.admin.http.tokens.admin.sites = [\"*.own.test\"]")).Ok);
+
+        Assert.Equal(status, await _node.StatusAsync($$"""POST /v1/cache/purge {"site":"{{site}}"}"""));
     }
 
     [Fact]
