@@ -86,8 +86,13 @@ def wait_for_health(module, node, server):
         module.fail_json(msg=f"{server} is undrained, but not healthy after {HEALTH_WAIT_SECONDS} s: {reason}.")
 
 
+def format_option(name, value):
+    text = ",".join(map(str, value)) if isinstance(value, list) else value
+    return f"--{name.replace('_', '-')}={text}"
+
+
 def run_canary(module, node, target):
-    options = [f"--{name.replace('_', '-')}={value}" for name, value in module.params["canary_options"].items()]
+    options = [format_option(name, value) for name, value in module.params["canary_options"].items()]
     result = node.change(["server", "canary", target, *options])
     figures = {key: result[key] for key in ("verdict", "canary") if key in result}
     if not result["ok"]:

@@ -67,7 +67,7 @@ public sealed class AnsibleRoleTests(ITestOutputHelper output)
 
         site.RunWithoutLoss(
             each => each.PlayWithoutChange(), PreviewAndRollBack, OverwriteManualChanges, RestartForLocalKey, ContinueWithoutNode, Reboot,
-            Deploy);
+            Deploy, DeployAsCanary);
     }
 
     private static void ExpectNoSecret(AnsibleSite site, string log)
@@ -172,5 +172,28 @@ public sealed class AnsibleRoleTests(ITestOutputHelper output)
 
         Assert.Equal(["10.0.0.21", "10.0.0.22"], site["lb1"].Run("cat /srv/order").Trim().Split('\n'));
         Assert.DoesNotContain("drain", site["lb1"].Run("haactors lb show -o json"));
+    }
+
+    private static void DeployAsCanary(AnsibleSite site)
+    {
+        Run(0, requests: 5, timeout: "5m", "--check");
+        Assert.DoesNotContain("drain", site["lb1"].Run("haactors lb show -o json"));
+
+        Assert.Contains("too-little-traffic", Run(2, requests: 1_000_000, timeout: "1s"));
+        Assert.Contains("drain", site["lb1"].Run("haactors lb show -o json"));
+
+        Assert.Contains("has passed", Run(0, requests: 5, timeout: "5m", "-v"));
+        Assert.DoesNotContain("drain", site["lb1"].Run("haactors lb show -o json"));
+
+        string Run(int status, int requests, string timeout, params string[] more)
+        {
+            var options = $$"""{ "steps": [25, 50], "step-time": "1s", "min-requests": {{requests}}, "timeout": "{{timeout}}" }""";
+            string[] arguments =
+            [
+                "-e", "haactors_group=lb haactors_servers=10.0.0.22 haactors_tasks=release.yml haactors_canary=true",
+                "-e", $$"""{ "haactors_canary_options": {{options}} }""", .. more,
+            ];
+            return site.RunPlaybook("haactors.cluster.deploy", status, arguments);
+        }
     }
 }
