@@ -29,6 +29,7 @@ internal sealed class RewriteRule
         IsEnd = Has("end", "end");
         IsLast = IsEnd || Has("l", "last") || Has("pt", "passthrough") || Has("n", "next");
         IsChained = Has("c", "chain");
+        SkipsSubrequests = redirect is not null || Has("ns", "nosubreq");
         Skips = ushort.TryParse(Find("s", "skip"), out var count) ? count : 0;
 
         string? Find(string name, string longName) => flags.GetValueOrDefault(name) ?? flags.GetValueOrDefault(longName);
@@ -48,6 +49,9 @@ internal sealed class RewriteRule
     public bool IsChained { get; }
 
     public int Skips { get; }
+
+    /// <summary>True if Apache ignores it for a folder's index. That includes the flag R with the status of a refusal.</summary>
+    public bool SkipsSubrequests { get; }
 
     public bool IsKnown => _pattern is not null && _scope.IsKnown && Array.TrueForAll(_conditions, condition => condition.IsKnown);
 

@@ -27,6 +27,8 @@ internal sealed class RewriteRules
         for (var i = 0; i < rules.Count && remains != Truth.False; i++)
         {
             var rule = rules[i];
+            if (rule.SkipsSubrequests && target.Previous is { Kind: TargetKind.Folder })
+                continue;
             skips.RemoveAll(skip => skip.Last < i);
             var isReached = remains & !Truth.Any(skips.ConvertAll(skip => skip.When));
             var matches = rule.Match(target, path, out var keepsPath);

@@ -43,7 +43,8 @@ public sealed class ApacheHtaccessTests
         StartServers(site, [Root]);
 
         List<string> paths = [.. folders.SelectMany(folder => RandomHtaccess.Paths.Select(path => $"/{folder}/{path}"))];
-        var outcomes = RandomHtaccess.Clients.SelectMany(client => Compare(0, client, paths)).ToHashSet();
+        HashSet<string> outcomes = [];
+        Assert.All(RandomHtaccess.Clients, client => outcomes.UnionWith(Compare(0, client, paths)));
         Assert.Equal(["200", "202", "403", "404", "410"], outcomes.Order());
     }
 

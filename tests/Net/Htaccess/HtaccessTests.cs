@@ -32,6 +32,20 @@ public sealed class HtaccessTests
     public void File_is_closed_only_by_a_certain_refusal_or_a_login(string text, bool isClosed) =>
         Assert.Equal(isClosed, IsClosed(Encoding.UTF8.GetBytes(text)));
 
+    [Theory]
+    [InlineData("F", true)]
+    [InlineData("F,NS", false)]
+    [InlineData("R=404", false)]
+    public void Index_is_opened_in_a_subrequest(string flags, bool isClosed)
+    {
+        HtaccessLevel[] levels = [new(HtaccessParser.Parse(Encoding.UTF8.GetBytes($"{Engine}RewriteRule html - [{flags}]")), 0)];
+        var file = new HtaccessTarget("/www/", levels, "index.html", NameEnd: 10, TargetKind.File, "/index.html");
+        var index = file with { Previous = new HtaccessTarget("/www/", levels, "", NameEnd: 0, TargetKind.Folder, "/") };
+
+        Assert.NotNull(HtaccessEvaluator.Evaluate(file, isScript: false, isUnhidden: _ => false));
+        Assert.Equal(isClosed, HtaccessEvaluator.Evaluate(index, isScript: false, isUnhidden: _ => false) is not null);
+    }
+
     [Fact]
     public void Long_file_and_utf16_are_read()
     {
