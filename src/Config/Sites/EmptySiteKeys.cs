@@ -25,6 +25,15 @@ internal static class EmptySiteKeys
     /// <summary>True if a shorter list at this path admits more. One of <c>allow</c> or <c>php-scripts</c> admits fewer.</summary>
     public static bool IsOpenedByLostItem(string[] path) => FindGuard(path) is { Name: not ("allow" or "php-scripts") };
 
+    /// <summary>True if the path has an empty list, and that lifts an inherited guard or stands for no restriction.</summary>
+    public static bool IsOpenedByEmptyList(string[] path, ConfigObject real)
+    {
+        if (FindGuard(path) is null || real.Find(path) is not ConfigList { Items.IsEmpty: true })
+            return false;
+        return path is [_, _, _, "paths", ..] || !IsOpenedByLostItem(path)
+            || (path[1] == "sites" && real.Find(["ha", "site-defaults", path[^1]]) is { } inherited && !RouteReader.IsEmpty(inherited));
+    }
+
     private static SiteKey? FindGuard(string[] path) =>
         FindKey(path) is { } key && key.Has(KeyTraits.Access | KeyTraits.Restricts) && !ConfigSchema.IsRuleList(key.Name) ? key : null;
 

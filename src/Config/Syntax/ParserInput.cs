@@ -47,7 +47,8 @@ internal sealed partial class ParserInput(ConfigText main, bool pastesIncludes)
 
     private string? FindVariable(string[] path, string opening)
     {
-        if (path is not [var name] || !main.Variables.TryGetValue(name, out var value))
+        var name = string.Join('.', path);
+        if (!main.Variables.TryGetValue(name, out var value))
             return null;
         // Another name keeps the parser from reading this process's value.
         return value is null ? $"{opening}{name}-of-the-cluster}}" : HoconText.Quote(value);

@@ -26,15 +26,29 @@ internal sealed partial class EmptyRules(ConfigObject real, ConfigObject marked)
 
     public static List<ConfigError> Find(ConfigText text)
     {
-        var names = text.Files.SelectMany(file => Substitutions.FindPaths(file.Text)).Where(path => path is [_]).Select(path => path[0])
-            .Distinct().ToList();
-        if (names.Count == 0 || ConfigTree.ParseWithVariables(text, []) is not { } real)
+        var variables = text.Files.SelectMany(file => Substitutions.FindPaths(file.Text)).Where(path => path is [not ("ha" or "akka"), ..])
+            .DistinctBy(NameOf).ToList();
+        if (variables.Count == 0 || ConfigTree.ParseWithVariables(text, []) is not { } real)
             return [];
-        names.RemoveAll(name => real.Find(name) is { } own
-            ? own is not ConfigScalar { Text: "" }
-            : !string.IsNullOrWhiteSpace(text.Variables.GetValueOrDefault(name, Environment.GetEnvironmentVariable(name))));
-        return names.Count == 0 ? [] : [.. Find(text, real, names).DistinctBy(error => error.Path)];
+        var names = variables.Where(IsEmpty).Select(NameOf).ToList();
+        var errors = names.Count == 0 ? [] : Find(text, real, names);
+        return [.. errors.Concat(FindEmptyLists(text, real)).DistinctBy(error => error.Path)];
+
+        bool IsEmpty(string[] path) => real.Find(path) is { } own
+            ? own is ConfigScalar { Text: "" }
+            : path is [var name]
+                && string.IsNullOrWhiteSpace(text.Variables.GetValueOrDefault(name, Environment.GetEnvironmentVariable(name)));
     }
+
+    private static string NameOf(string[] variable) => string.Join('.', variable);
+
+    /// <summary>A variable may hold an empty list, as of banned networks, unless that lifts a guard.</summary>
+    private static IEnumerable<ConfigError> FindEmptyLists(ConfigText text, ConfigObject real) =>
+        from assignment in text.Assignments.Reverse().DistinctBy(each => each.DottedPath)
+        where !assignment.Extends && EmptySiteKeys.IsOpenedByEmptyList([.. assignment.Path], real)
+        from variable in Substitutions.FindPaths(assignment.ValueText)
+        where real.Find(variable) is ConfigList
+        select CreateError(real.Find([.. assignment.Path])!.Path, NameOf(variable), "its values", assignment.Source);
 
     private static IEnumerable<ConfigError> Find(ConfigText text, ConfigObject real, List<string> names)
     {
@@ -48,7 +62,7 @@ internal sealed partial class EmptyRules(ConfigObject real, ConfigObject marked)
         return from assignment in text.Assignments
                let isRules = assignment.Path is ["ha", .., "rules" or "connection-rules"]
                where isRules || EmptySiteKeys.IsOpenedByLostItem([.. assignment.Path])
-               where Substitutions.FindPaths(assignment.ValueText).Any(path => path[0] == single)
+               where Substitutions.FindPaths(assignment.ValueText).Any(path => NameOf(path) == single)
                select CreateError(assignment.DottedPath, single, isRules ? "rules" : "values", assignment.Source);
     }
 

@@ -131,9 +131,12 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
     {
         var folders = UnpackFiles(bundle);
         var overlay = bundle.ToOverlay(id, set => folders[set]);
-        if (bundle is not { Text: not null, Variables: { } variables } || !variables.Values.Any(string.IsNullOrWhiteSpace))
+        if (bundle.Text?.Contains("${", StringComparison.Ordinal) != true)
             return overlay;
-        var text = ConfigLoader.FromText("the stored revision", bundle.Text).WithVariables(variables);
+        var text = ConfigLoader.FromText("the stored revision", bundle.Text).WithVariables(bundle.Variables ?? []);
+        // Early releases have not recorded the environment, and this node's may differ.
+        if (bundle.Variables is null && TextVariables.Read(text).Count > 0)
+            return overlay;
         return overlay with { LostGuards = [.. EmptyGuards.Find(text), .. EmptyRules.Find(text)] };
     }
 

@@ -42,6 +42,19 @@ public sealed class EmptySiteKeyTests
     [InlineData("allow = [10.0.0.0/8, ${?HA_UNSET}], health = ${?HA_UNSET}")]
     public void Exemption_and_harmless_variable_are_accepted(string keys) => TestConfig.ReadValid(Site(keys));
 
+    [Theory]
+    [InlineData(Office + ", paths.\"/a\".allow = ${lists.none}", "")]
+    [InlineData("deny = 10.0.0.0/8, paths.\"/a\".deny = ${lists.none}", "")]
+    [InlineData("deny = ${lists.none}", "ha.site-defaults.deny = 10.0.0.0/8")]
+    public void Variable_with_an_empty_list_lifts_no_guard(string keys, string more) =>
+        Assert.Contains("variable lists.none is empty", TestConfig.ReadSingleError($"lists.none = []\n{Site(keys)}{more}").Rule);
+
+    [Theory]
+    [InlineData("deny = ${none}")]
+    [InlineData(Office + ", paths.\"/a\".allow = ${none} [192.0.2.1]")]
+    [InlineData(Office + ", paths.\"/a\".allow = ${none}, paths.\"/a\".allow = []")]
+    public void Variable_with_an_empty_list_that_lifts_nothing_is_accepted(string keys) => TestConfig.ReadValid($"none = []\n{Site(keys)}");
+
     private static string Site(string keys) => $"ha.sites.\":80\" {{ to = \"10.0.0.21:8080\", {keys} }}\n";
 
     private static void AssertUndecided(string keys, string key)

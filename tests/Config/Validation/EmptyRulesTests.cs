@@ -73,6 +73,13 @@ public sealed class EmptyRulesTests
             ha.backends.app.rules = ${guard}
             """).Rule);
 
+    [Fact]
+    public void Empty_variable_in_a_block_is_found() => Assert.Contains("variable secrets.key is empty", TestConfig.ReadSingleError(
+        Base + """
+            secrets { key = "" }
+            ha.backends.app.rules = ["deny unless { hdr(x-key) "${secrets.key}" }"]
+            """).Rule);
+
     [Theory]
     [InlineData("""ha.frontends.www.rules = ["deny unless { src 10.0.0.0/8 "@" }"]""")]
     [InlineData("""ha.frontends.www.rules = ["deny if { hdr(x-debug) "@" }"]""")]

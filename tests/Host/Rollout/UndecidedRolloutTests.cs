@@ -87,6 +87,23 @@ public sealed class UndecidedRolloutTests : IAsyncLifetime
         Assert.True((await EditAsync(3, text)).Ok);
     }
 
+    [Theory]
+    [InlineData("", """paths."/a".allow = []""")]
+    [InlineData("", """paths."/a".deny = [${?HA_UNSET}]""")]
+    [InlineData("none = []", """allow = 10.0.0.0/8, paths."/a".allow = ${none}""")]
+    [InlineData("key = \"\"", """rules = ["deny unless { hdr(x-key) "${key}" }"]""")]
+    public async Task Revision_with_an_empty_key_of_a_site_opens_as_undecided(string variables, string keys)
+    {
+        var text = $"\n{variables}\nha.sites.\":18080\" {{ respond = 200, {keys} }}\n";
+        H1.WriteOwnFile(text);
+        Assert.Equal("", await H1.RestartAsync());
+        Assert.True((await EditAsync(2, text)).Ok);
+
+        Assert.Equal("", await _cluster.Nodes[1].RestartAsync());
+
+        Assert.All(_cluster.Nodes, node => Assert.StartsWith("ha.sites.:18080.", Assert.Single(node.Reloader.Loaded.Undecided).Path));
+    }
+
     [Fact]
     public async Task Rule_that_an_unset_variable_opens_cannot_be_applied()
     {
