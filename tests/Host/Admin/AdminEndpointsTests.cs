@@ -59,7 +59,8 @@ public sealed class AdminEndpointsTests : IAsyncLifetime
         var socket = $"ha.admin.haproxy-socket.bind = \"{stats}\"";
         Assert.Equal(200, await _node.StatusAsync("GET /v1/node"));
 
-        var result = await _node.ReloadAsync($"{socket}, ha.admin.http.bind = \"192.0.2.1:{_node.HttpPort}\"");
+        var pages = $"ha.admin.http {{ bind = \"192.0.2.1:{_node.HttpPort}\", viewers = [\"guest:s3cret-word\"] }}";
+        var result = await _node.ReloadAsync($"{socket}, {pages}");
 
         Assert.Contains("(ha.admin.http.bind)", result.Text);
         Assert.Equal((false, 1, false), (result.Ok, _node.Reloader.Current.Services.Revision, File.Exists(stats)));
