@@ -112,7 +112,8 @@ internal static class ConfigSchema
     public static bool IsSet(string key) => TypeOf(key) == KeyType.Set
         || key is "bind" or "servers" or "names" or "server-names" or "alpn" or "trusted-proxies" or "listen" or "internal-names"
         or "certificates" or "ciphers" or "ciphersuites" or "groups" or "track" or "requires" or "eligible"
-        or "unicast-peers" or "retry-on" or "algo" or "type" or "expect-rcode" or "capture-request-headers" or "capture-response-headers";
+        or "unicast-peers" or "retry-on" or "algo" or "type" or "expect-rcode" or "capture-request-headers" or "capture-response-headers"
+        or "origins" or "allow-headers" or "expose-headers";
 
     /// <summary>True if the key holds a secret although its name does not indicate one.</summary>
     public static bool IsSecret(string[] path) => path[^1] is "auth" or "viewers" or "body" or "agent-send"

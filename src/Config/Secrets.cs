@@ -18,7 +18,7 @@ internal static partial class Secrets
     public static string Redact(string path, string value, bool onlyKnownSecrets = false)
     {
         var key = path.Split('.')[^1].Split('[')[0];
-        if (value.Length == 0)
+        if (value.Length == 0 || path.EndsWith(".cors.credentials", StringComparison.Ordinal))
             return value;
         var names = path.Split('[')[0].Split('.');
         // The operator chooses the name of an ACL, so a name such as reset-password counts only if the ACL can hold a credential.

@@ -137,6 +137,7 @@ internal sealed partial class RouteReader(
         var rate = ReadRateLimit();
         var counts = ReadRateLimitCounts(hasLimit: rate is not null);
         var isLogged = section.GetBool("log");
+        var cors = CorsReader.Read(section, path, InheritBlock("headers", defaults));
         if (parent is not null)
             section.RejectUnknownKeys();
         var part = new SitePath(path.Text, Name)
@@ -146,6 +147,7 @@ internal sealed partial class RouteReader(
             Role = Role,
             IsInternal = IsInternal,
             IsLogged = parent is null || block.Find("log") is not null ? isLogged : null,
+            Cors = cors,
             HasRateLimit = rate is not null,
             Keys = Role == PathRole.Merged ? [] : EntryKeys.List(block),
             Includes = [.. Levels.Select(level => level.Name)],

@@ -15,6 +15,7 @@ internal static class SiteReader
         // The only key of this block that has a built-in value. The sites' backends validate it.
         if (defaults.Find("backend") is ConfigObject)
             defaults.GetSection("backend").Find("server-failover");
+        CorsReader.ReadBlock(defaults.GetSection("cors"));
         defaults.RejectUnknownKeys();
 
         var sites = new List<Site>();

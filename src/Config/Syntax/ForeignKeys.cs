@@ -105,8 +105,7 @@ internal static class ForeignKeys
         ("log-format", "compress", "ha.frontend-defaults.log-format = combined (outside this block, for all sites)"),
         ("enabled enable disabled disable", "compress",
             "rules = [\"deny 503\"] (to close the site or path; it is served as long as its block exists)"),
-        ("cors enable-cors", "compress",
-            "headers { Access-Control-Allow-Origin = \"https://www.example.com\" } (for preflights, see docs/web/cors-and-hsts.md)"),
+        ("cors enable-cors", "cors", "cors.origins = [\"https://app.example.com\"]"),
     ];
 
     // The words that have no equivalent, in the same form.

@@ -40,6 +40,7 @@ public static class SiteKeys
         new("rules", List, Anywhere, AddsUp, Access),
         new("response-rules", List, Anywhere, AddsUp),
         new("headers", Headers, Anywhere, PerRequest),
+        new("cors", Block, Anywhere, PerRequest),
         new("log", Value, Anywhere, PerRequest),
         new("compress", Value, Anywhere, PerBackend),
         new("backend", Block, Anywhere, PerTarget, OwnPool),

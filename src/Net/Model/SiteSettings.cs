@@ -117,6 +117,9 @@ public sealed record SitePath(string Prefix, string Backend)
     /// <summary>Its <c>log</c>; null if the entry does not set that key.</summary>
     public bool? IsLogged { get; init; }
 
+    /// <summary>Its <c>cors</c> with the inherited keys; null if the entry has no such block.</summary>
+    public CorsSettings? Cors { get; init; }
+
     /// <summary>The keys that are written in the entry, such as <c>cache.enabled</c>.</summary>
     public ImmutableArray<string> Keys { get; init; } = [];
 

@@ -1,6 +1,7 @@
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Proxy.Backends;
+using HaActors.Proxy.Cors;
 using HaActors.Proxy.Matching;
 using HaActors.Proxy.Rules;
 
@@ -21,6 +22,7 @@ internal sealed class LoopPath : IPathGuard
         _loosePrefix = LoosePath.Write(Prefix, new byte[Prefix.Length + 1]).ToArray();
         InheritsLogin = (settings.Guards & GuardKinds.Login) != 0 && !settings.Keys.Contains("forward-auth");
         MayNameFiles = PageNames.MayBeIn(settings.Prefix);
+        Cors = CorsPolicy.CreateIfAny(settings.Cors);
         if (settings.Pattern is not { } pattern)
             return;
         _pattern = SharedPattern.Get(pattern);
@@ -37,6 +39,9 @@ internal sealed class LoopPath : IPathGuard
     public bool IsPattern => _pattern is not null;
 
     public bool MayNameFiles { get; }
+
+    /// <summary>Null unless the entry has a <c>cors</c> block with origins.</summary>
+    public CorsPolicy? Cors { get; }
 
     /// <summary>True if it has a guard or a limit, so that its other spellings must be checked too.</summary>
     public bool IsRestricted => Settings.Guards != GuardKinds.None || Settings.HasRateLimit;

@@ -2,6 +2,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Core;
+using HaActors.Proxy.Cors;
 using HaActors.Proxy.Matching;
 using HaActors.Proxy.Rules;
 
@@ -17,6 +18,7 @@ internal sealed class LoopSite
     private readonly LoopPath[] _paths;
     private readonly Dictionary<string, LoopPath> _byBackend;
     private readonly List<LoopPath> _fileEntries = [];
+    private readonly bool _hasCors;
     private RuleTraits? _traits;
 
     public LoopSite(SiteSettings settings, EventLoop loop)
@@ -27,6 +29,7 @@ internal sealed class LoopSite
         Guards = new SiteGuards(_paths, loop.Rules.Readings, loop.Rules.ConditionBuffer);
         Scripts = new ScriptPermission(_paths);
         IsRedirectedToHttps = settings is { UsesTls: true, Port: 0, AlsoServesHttp: false };
+        _hasCors = _paths.Any(path => path.Cors is not null);
         HasInternalPaths = settings.Paths.Any(path => path.IsInternal);
         foreach (var path in _byBackend.Values)
         {
@@ -82,6 +85,20 @@ internal sealed class LoopSite
         NoteGuardsInRules(target!, matches);
         Guards.AddRequested(head.Normalized.HasDotSegments ? path : head.Path(bytes), path, matches);
         return matches.Selected;
+    }
+
+    /// <summary>Returns the policy of the first matching entry that has a <c>cors</c> block, or null.</summary>
+    public CorsPolicy? FindCors(PathMatches matches)
+    {
+        if (!_hasCors)
+            return null;
+        foreach (var entry in matches.Entries)
+        {
+            if (entry.Settings.Cors is not null)
+                return entry.Cors;
+        }
+
+        return _paths[^1].Cors;
     }
 
     /// <summary>Adds the keys of the paths that name the file of a request, if that file is not the one in the URL.</summary>

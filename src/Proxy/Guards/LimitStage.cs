@@ -11,14 +11,19 @@ internal sealed class LimitStage() : RequestStage("limits")
     // HAProxy uses 500, which monitors would count as a service failure.
     private const int TarpitStatus = 429;
 
-    public override StageResult OnRequest(RequestContext request)
+    public override StageResult OnRequest(RequestContext request) => Apply(request, request.Site?.Settings.Id, request.Paths);
+
+    /// <summary>Applies only the bans and the frontend's own limits.</summary>
+    public static StageResult OnPreflight(RequestContext request) => Apply(request, site: null, paths: null);
+
+    private static StageResult Apply(RequestContext request, string? site, PathMatches? paths)
     {
         var frontend = request.Frontend;
         var decision = request.Client.LimitDecision;
         if (request.Client.Visitor is { Address: var address } && frontend.Limits.Guard.IsBanned(address.AddressBytes))
             decision = LimitDecision.Banned;
         if (!decision.Blocks && !frontend.Limits.IsEmpty)
-            decision = frontend.Limits.OnRequest(request.View(), request.Site?.Settings.Id, request.Paths, FindSiteLimits(request));
+            decision = frontend.Limits.OnRequest(request.View(), site, paths, FindSiteLimits(request));
         return Enforce(decision, request);
     }
 

@@ -22,6 +22,9 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
         environment,
         seesChanges);
 
+    /// <summary>The <see cref="Rules"/> that come from <c>deny</c> and <c>allow</c>, for the backend of a site.</summary>
+    public RuleSet AddressGuards { get; private set; } = RuleSet.Empty;
+
     /// <summary>The request rules without those of a route's keys. All loops share the array.</summary>
     public ImmutableArray<HttpRule> WrittenRules { get; } = settings.Rules;
 
@@ -125,6 +128,8 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
 
         var compiled = new HttpRules(settings, environment, seesChanges: true);
         compiled.Entry = settings.Route?.Own is null ? null : new EntryRules(settings, compiled, environment);
+        var addressGuards = settings.Route is null ? 0 : environment.Routes.List(settings).Count(each => each.Phase <= RoutePhase.Allow);
+        compiled.AddressGuards = compiled.Rules.Where(i => i < addressGuards);
         return compiled;
     }
 }

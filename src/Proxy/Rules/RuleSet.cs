@@ -8,7 +8,7 @@ namespace HaActors.Proxy.Rules;
 /// </summary>
 internal sealed class RuleSet
 {
-    private static readonly RuleSet Empty = new([], seesChanges: true);
+    public static readonly RuleSet Empty = new([], seesChanges: true);
 
     private readonly CompiledRule[] _rules;
     private readonly HostIndex _index;

@@ -1,3 +1,4 @@
+using HaActors.Proxy.Cors;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Rules;
 
@@ -8,6 +9,8 @@ internal sealed class SiteHeaderStage() : RequestStage("headers")
 {
     public override void OnResponse(RequestContext request, ref ResponseEditor response)
     {
+        if (request.Site?.FindCors(request.Paths) is not null)
+            CorsPolicy.DropServerHeaders(response.Head, response.Bytes);
         if (request.SubrequestBackend is not null)
         {
             request.AddSiteHeaders(response.Bytes);

@@ -12,6 +12,8 @@ namespace HaActors.Proxy.Stages;
 /// <summary>Selects the site and path of a request, and with them its backend. No rule can select another one afterwards.</summary>
 internal sealed class SiteStage(EventLoop loop) : RequestStage("site")
 {
+    private readonly CorsResponder _cors = new();
+
     public override StageResult OnRequest(RequestContext request)
     {
         if (request.Head.AcceptsNonAscii && !Ascii.IsValid(request.Head.RequestLine(request.Bytes)))
@@ -33,7 +35,7 @@ internal sealed class SiteStage(EventLoop loop) : RequestStage("site")
             KeySources.Describe(request.Paths, trace);
         }
 
-        return StageResult.Continue;
+        return site.FindCors(request.Paths) is { } cors ? _cors.OnRequest(request, cors) : StageResult.Continue;
     }
 
     /// <summary>

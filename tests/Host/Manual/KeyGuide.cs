@@ -12,6 +12,8 @@ internal sealed record KeyGuide(string Page, string Example)
     private const string Certificate = "certificate = \"/etc/haactors/fullchain.pem\"";
     private const string Key = "key = \"/etc/haactors/private.key\"";
     private const string Login = "forward-auth = \"http://10.0.0.31:9091/api/authz/forward-auth\"";
+    private const string CorsGuide = "web/cors-and-hsts.md#allow-cross-origin-requests-cors";
+    private const string Origins = "cors.origins = [\"https://app.example.com\"]";
     private const string Imap = "protocol = imap";
     private const string Hosts = "to = [\"10.0.0.21\", \"10.0.0.22\"]";
 
@@ -82,6 +84,13 @@ internal sealed record KeyGuide(string Page, string Example)
         ["rate-limit-counts"] = Site(
             "web/rate-limits.md#slow-a-client-down", To, "rate-limit = \"10/5s\"", "rate-limit-counts = admitted"),
         ["headers"] = Site("web/route-requests.md#set-headers", To, "headers { X-Frame-Options = DENY }"),
+        ["cors"] = Site(CorsGuide, To, Origins),
+        ["cors.origins"] = Site(CorsGuide, To, Origins),
+        ["cors.methods"] = Site(CorsGuide, To, Origins, "cors.methods = [GET, PUT]"),
+        ["cors.allow-headers"] = Site(CorsGuide, To, Origins, "cors.allow-headers = [Authorization, Content-Type]"),
+        ["cors.expose-headers"] = Site(CorsGuide, To, Origins, "cors.expose-headers = [ETag, Retry-After]"),
+        ["cors.credentials"] = Site(CorsGuide, To, Origins, "cors.credentials = on"),
+        ["cors.max-age"] = Site(CorsGuide, To, Origins, "cors.max-age = 2h"),
         ["log"] = Site("operations/logs.md#turn-the-log-off-for-a-site-or-path", To, "paths.\"/health\".log = off"),
         ["rules"] = Site("web/route-requests.md", To, "rules = [\"deny 405 if { method TRACE }\"]"),
         ["response-rules"] = Site("reference/rules.md", To, "response-rules = [\"del-header X-Powered-By\"]"),
