@@ -57,7 +57,11 @@ internal sealed record ConfigChanges(ImmutableArray<string> Paths)
         settings.Backends.Select(backend => ($"{Backends}{backend.Name}.servers", backend.Servers.Select(server => server.Name)))
             .Concat(
                 settings.Frontends.Select(frontend =>
-                    ($"ha.frontends.{frontend.Name}.limits", frontend.Limits.Select(limit => limit.Name))));
+                    ($"ha.frontends.{frontend.Name}.limits", frontend.Limits.Select(limit => limit.Name))))
+            .Concat(
+                from backend in settings.Backends
+                where backend.Http.Route is { RouteRuleCount: > 1 }
+                select ($"{Backends}{backend.Name}.routes", backend.Http.Route!.Routes.Select(route => route.Name)));
 
     private static Dictionary<string, string> IndexByPath(IEnumerable<WrittenValue> values) =>
         values.ToDictionary(value => value.Path, value => value.Value);

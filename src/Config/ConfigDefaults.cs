@@ -36,6 +36,10 @@ internal static class ConfigDefaults
             return key is ["check", ..] ? [.. backend, .. key] : [.. backend, ConfigSchema.Servers.DefaultsKey!, .. key];
         }
 
+        // A route has its own servers, and takes the keys that describe them from its site or path.
+        if (ConfigSchema.Routes.DepthIn(path) is > 0 and var route && path.Length > route && RouteKeys.IsInherited(path[route..]))
+            return [.. path[..(route - 2)], .. path[route..]];
+
         // Each entry of these two kinds has its own names, and takes other keys from the enclosing tls block.
         if (ConfigSchema.AcmeCertificates.DepthIn(path) is > 0 and var order)
             return path[order..] is ["names"] ? null : [.. path[..(order - 2)], "acme", .. path[order..]];

@@ -15,7 +15,7 @@ internal static class ConfigSchema
     private static readonly string[] BackendBlocks =
     [
         "ha.backends.*", "ha.site-defaults.backend", "ha.sites.*.backend", "ha.sites.*.paths.*.backend", "ha.service-defaults.backend",
-        "ha.services.*.backend",
+        "ha.services.*.backend", "ha.sites.*.routes.*.backend", "ha.sites.*.paths.*.routes.*.backend",
     ];
 
     public static readonly EntryKind Vips = new("vips", "ha") { DefaultsKey = "vip-defaults", IsCopiedWhole = true };
@@ -27,6 +27,8 @@ internal static class ConfigSchema
     public static readonly EntryKind Sites = new("sites", "ha") { DefaultsKey = "site-defaults", IsCopiedWhole = true };
 
     public static readonly EntryKind Paths = new("paths", "ha.sites.*") { IsCopiedWhole = true };
+
+    public static readonly EntryKind Routes = new("routes", "ha.sites.*", "ha.sites.*.paths.*") { IsCopiedWhole = true };
 
     public static readonly EntryKind Services = new("services", "ha") { DefaultsKey = "service-defaults", IsCopiedWhole = true };
 
@@ -54,8 +56,8 @@ internal static class ConfigSchema
 
     public static readonly EntryKind[] Entries =
     [
-        Vips, Tracks, Providers, Sites, Paths, Services, Frontends, Limits, AcmeCertificates, ClientAuth, Backends, Servers, UserLists,
-        ApiTokens, AlertTargets,
+        Vips, Tracks, Providers, Sites, Paths, Routes, Services, Frontends, Limits, AcmeCertificates, ClientAuth, Backends, Servers,
+        UserLists, ApiTokens, AlertTargets,
     ];
 
     /// <summary>The blocks that describe one machine. They are local, and never part of a revision.</summary>

@@ -295,6 +295,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             Clients = NetworkListReader.Read(ha.GetSection("clients")),
             Replication = ReplicationReader.Read(ha.GetSection("replication")),
         };
+        services = new ComputedBackends(services, tcpServices.Select(service => service.BackendName), root, reading).Bind();
         services = IdentityHeaders.CopyToBackends(new SiteBinder(services, withSites, interfaces, reading).Bind(sites));
         services = MailboxReader.Add(new ServiceBinder(services, interfaces).Bind(tcpServices), ha);
         DatabaseRoles.Validate(tcpServices, services, root, reading);
@@ -348,6 +349,8 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         reading.Warnings.UnionWith(KernelModeWarnings.Find(services, IsOffline));
         ApplyReader.Validate(settings, reading);
         HaConfigValidator.Validate(settings, root, reading, interfaces);
+        if (reading.Errors.IsEmpty)
+            RouteRuleCheck.Run(services, root, reading);
         if (sites.Count > 0 && reading.Errors.IsEmpty)
             new UnreachableRules(services, root, reading).Report();
         ImmutableArray<WrittenValue> written =

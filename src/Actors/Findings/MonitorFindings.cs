@@ -10,8 +10,9 @@ internal sealed class MonitorFindings(StatusMessages.ServiceReport service, Back
 {
     public IEnumerable<Finding> Find() =>
         from entry in service.Entries
-        where entry is { Monitor.Failures.IsEmpty: false, State: not EntryState.Closed }
-        let monitor = entry.Monitor!
+        where entry.State != EntryState.Closed
+        from monitor in entry.Monitors
+        where !monitor.Failures.IsEmpty
         group monitor by (Key: FindingKey.OfServers(effects.Find(monitor.Backend)!), IsDown: monitor.Downtime is not null) into same
         select same.Key.IsDown ? DescribeOutage(same.Key.Key, [.. same]) : DescribeStandby(same.Key.Key, [.. same]);
 
@@ -21,7 +22,7 @@ internal sealed class MonitorFindings(StatusMessages.ServiceReport service, Back
     private static Effect DescribeSite(string site, MonitorView monitor)
     {
         var detail = monitor.Failures.MaxBy(failure => failure.HasClients)!.Detail.TrimEnd('.');
-        return new Effect(site, Impact.Unavailable, [site])
+        return new Effect(monitor.Name, Impact.Unavailable, [site])
         {
             IsMonitored = true,
             Evidence = $"{detail} for the monitor {monitor.Url} on {ListNodes(monitor.Failures)}",

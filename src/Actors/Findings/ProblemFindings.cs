@@ -17,7 +17,7 @@ internal sealed class ProblemFindings(Observations seen, BackendEffects backends
 
     // The monitor of a peer with another configuration remains a plain warning.
     private bool IsKnownMonitor(StatusMessages.ProblemRow problem) => problem.Kind == ProblemKind.Monitor
-        && (problem.IsSummary || seen.Service.Entries.Any(entry => entry.Monitor is not null && entry.Name == problem.Subject));
+        && (problem.IsSummary || seen.Service.Entries.Any(entry => entry.Monitors.Any(monitor => monitor.Name == problem.Subject)));
 
     private static Impact ImpactOn(EntryView entry, StatusMessages.ProblemRow problem, ProblemTraits kind)
     {

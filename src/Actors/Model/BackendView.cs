@@ -44,14 +44,17 @@ public sealed record BackendView(string Name, string Title, ImmutableArray<Serve
     /// <inheritdoc cref="BackendSettings.MayBeEmpty"/>
     public bool MayBeEmpty { get; init; }
 
+    /// <inheritdoc cref="RouteSettings.FallsBack"/>
+    public bool FallsBack { get; init; }
+
     /// <summary>True if its check requires a database that takes writes.</summary>
     public bool NeedsPrimary { get; init; }
 
     /// <summary>True with <c>balance = user</c>, where each server has its own share of the users.</summary>
     public bool PlacesUsers { get; init; }
 
-    /// <summary>True if it has no server for clients, and the operator has allowed that.</summary>
-    public bool IsUnused => MayBeEmpty && IsEmpty;
+    /// <summary>True if it has no server for clients, and the operator expects that.</summary>
+    public bool IsUnused => MayBeEmpty && IsEmpty && !FallsBack;
 
     /// <summary>True if it has servers, and none gets clients or may get them after its first check.</summary>
     public bool IsEmpty => !FailsOpen && !Servers.IsEmpty

@@ -71,6 +71,9 @@ public sealed record EntryView(string Name, EntryState State, ImmutableArray<Bac
     /// <summary>Null unless it is a site with <c>monitor</c>.</summary>
     public MonitorView? Monitor { get; init; }
 
+    /// <summary>That monitor, and those of the site's routes.</summary>
+    public ImmutableArray<MonitorView> Monitors { get; init; } = [];
+
     public bool IsServed => MayBeServed && !IsUnconfirmed && !HasUnservedListener;
 
     /// <summary>True unless it has an outage or lacks its certificate.</summary>

@@ -8,6 +8,9 @@ namespace HaActors.Actors.Model;
 /// <param name="IntervalSeconds">On this node. It exceeds the configured one while the limit per server address delays requests.</param>
 public sealed record MonitorView(string Url, string Backend, string Result, long IntervalSeconds, ImmutableArray<MonitorFailure> Failures)
 {
+    /// <summary>The title of its site or route.</summary>
+    public string Name { get; init; } = "";
+
     /// <summary>Null unless the site is down.</summary>
     public Downtime? Downtime => Failures.Where(failure => failure.HasClients).MinBy(failure => failure.Start) is { } first
         ? new(first.Start, 0) { IsMonitored = true }

@@ -18,6 +18,7 @@ public sealed class ServiceMap
     private readonly NodeConfiguration _settings;
     private readonly Dictionary<string, BackendSettings> _backends;
     private readonly Dictionary<string, SiteSettings> _sites;
+    private readonly Dictionary<string, string> _monitors;
     private readonly ILookup<string, FrontendSettings> _frontends;
     private readonly ILookup<string, string> _logins;
     private readonly ILookup<string, string> _guarded;
@@ -33,6 +34,8 @@ public sealed class ServiceMap
         _settings = settings;
         _backends = settings.Backends.ToDictionary(backend => backend.Name);
         _sites = settings.Sites.SelectMany(site => site.Backends, (site, backend) => (backend, site)).ToDictionary();
+        Monitors = [.. settings.Sites.SelectMany(site => site.ListMonitors())];
+        _monitors = Monitors.SelectMany(each => each.Site.Monitor!.Covered, (each, backend) => (backend, each.Name)).ToDictionary();
         _frontends = settings.Frontends.SelectMany(frontend => frontend.ServedBackends().Distinct(), (frontend, name) => (frontend, name))
             .ToLookup(each => each.name, each => each.frontend);
         var logins = settings.Backends.Where(backend => _sites.ContainsKey(backend.Name))
@@ -53,6 +56,9 @@ public sealed class ServiceMap
 
     /// <summary>The sites, then the services and other frontends.</summary>
     public ImmutableArray<Entry> Entries => _entries.Value;
+
+    /// <inheritdoc cref="SiteSettings.ListMonitors"/>
+    public ImmutableArray<(string Name, SiteSettings Site)> Monitors { get; }
 
     private IEnumerable<(string Backend, ServerSettings Server)> AllServers =>
         _settings.Backends.SelectMany(backend => backend.Servers, (backend, server) => (backend.Name, server));
@@ -93,8 +99,11 @@ public sealed class ServiceMap
     /// <summary>Whether a backend is a path that only repeats the servers of its site.</summary>
     public bool SharesServers(string backend) => FindBackend(backend)?.SharesServersOf is not null;
 
-    /// <summary>True if a site's monitor decides whether the backend is down.</summary>
-    public bool IsMonitored(string backend) => SiteOf(backend)?.Monitor?.Covered.Contains(backend) == true;
+    /// <summary>True if the monitor of a site or route decides whether the backend is down.</summary>
+    public bool IsMonitored(string backend) => _monitors.ContainsKey(backend);
+
+    /// <summary>Returns the name of that monitor among the <see cref="Monitors"/>, or null.</summary>
+    public string? MonitorOf(string backend) => _monitors.GetValueOrDefault(backend);
 
     /// <summary>Returns the same name for all backends of one site that have the same servers.</summary>
     public string PoolOf(string backend) => _pools.Value.GetValueOrDefault(backend, backend);

@@ -17,27 +17,29 @@ internal sealed class MonitorSurvey(ClusterSnapshot snapshot, IEnumerable<string
          select new MonitorFailure(problem.Subject, node, problem.Share?.Probe ?? "failed", start)).ToLookup(failure => failure.Site);
 
     /// <summary>They are not among those of <see cref="ServiceCheck"/>, so that they move no VIP.</summary>
-    public IEnumerable<ServiceFault> FindFaults(IEnumerable<SiteSettings> sites, ServiceCheck check) =>
-        from site in sites
-        where site.Monitor is not null
-        from failure in _failures[site.Name]
-        let fault = new ServiceFault(FaultKind.Requests, failure.Node, $"fails the monitor of {site.Name}", []) { FailsAllRequests = true }
-        select check.ForBackend(fault, site.Id) with { IsFromMonitor = true };
+    public IEnumerable<ServiceFault> FindFaults(ServiceMap map, ServiceCheck check) =>
+        from each in map.Monitors
+        from failure in _failures[each.Name]
+        let backend = each.Site.Monitor!.RouteName is null ? each.Site.Id : each.Site.Monitor.Backend
+        let fault = new ServiceFault(FaultKind.Requests, failure.Node, $"fails the monitor of {each.Name}", []) { FailsAllRequests = true }
+        select check.ForBackend(fault, backend) with { IsFromMonitor = true };
 
+    /// <param name="name">That of the site or route.</param>
     /// <param name="entryNodes">Where the site's clients arrive.</param>
     /// <param name="own">This node's monitors; null in a preview.</param>
-    public MonitorView ViewOf(SiteSettings site, List<string> entryNodes, IEnumerable<string> vips, SiteMonitors? own)
+    public MonitorView ViewOf(string name, SiteSettings site, List<string> entryNodes, IEnumerable<string> vips, SiteMonitors? own)
     {
         var monitor = site.Monitor!;
-        var failures = _failures[site.Name].Select(failure => entryNodes.Contains(failure.Node) ? ForClients(failure) : failure).ToList();
+        var failures = _failures[name].Select(failure => entryNodes.Contains(failure.Node) ? ForClients(failure) : failure).ToList();
         var result = failures.Find(failure => failure.HasClients) is { } first
             ? $"failed: {first.Detail}"
-            : own?.Find(site.Name)?.DescribeResult() ?? "waiting";
-        var interval = Math.Max((long)monitor.Interval.TotalSeconds, own?.GetEffectiveInterval(site.Name) ?? 0);
+            : own?.Find(name)?.DescribeResult() ?? "waiting";
+        var interval = Math.Max((long)monitor.Interval.TotalSeconds, own?.GetEffectiveInterval(name) ?? 0);
         return new MonitorView($"{monitor.Url}", monitor.Backend, result, interval, [.. failures])
         {
-            PassedAt = own?.GetPassedAt(site.Name) ?? 0,
-            Reading = own?.Find(site.Name)?.Read() ?? new(MonitorProgress.Waiting),
+            Name = name,
+            PassedAt = own?.GetPassedAt(name) ?? 0,
+            Reading = own?.Find(name)?.Read() ?? new(MonitorProgress.Waiting),
         };
 
         // A standby's failures have harmed no client, unless they are so recent that the previous owner could not confirm its own.

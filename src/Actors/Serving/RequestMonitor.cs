@@ -59,7 +59,7 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
         Monitors.Update(settings, health, IsEmpty, now);
         Monitors.OnCounters(map, counters);
         Monitors.Report(problems, _origin);
-        Monitors.ReportLoops(settings.Sites, problems);
+        Monitors.ReportLoops(map, problems);
         _checks.Update(settings, health, problems, now);
         _ports.Update(settings, health, problems, now);
         _proxies.Update(map, counters, problems, now);
@@ -156,7 +156,7 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
     }
 
     private SiteMonitor? MonitorOf(ServiceMap map, string backend) =>
-        map.IsMonitored(backend) ? Monitors.Find(map.SiteOf(backend)!.Name) : null;
+        map.MonitorOf(backend) is { } name ? Monitors.Find(name) : null;
 
     // The times in a report must not change with each reading, but only when the clock is set.
     private void FollowWallClock(long now)
@@ -194,7 +194,7 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
         if (due.Count > 0 || Monitors.Due.Any())
             _probes.Start(due, Monitors.Due, map, now);
         foreach (var suspect in suspects.Where(each => map.IsMonitored(each.Backend.Name)))
-            Monitors.ShareRequest(map.SiteOf(suspect.Backend.Name)!.Name, suspect);
+            Monitors.ShareRequest(map.MonitorOf(suspect.Backend.Name)!, suspect);
     }
 
     private void ShareRecoveries(ServiceMap map)

@@ -47,7 +47,7 @@ internal sealed class ServiceSurvey
         _nodes = [.. _check.Nodes.Union([Self])];
         _unserved = [.. _check.FindUnserved().Where(fault => fault.Kind != FaultKind.NoOwner || !HasForeignOwner(fault.Vips[0]))];
         _monitors = new MonitorSurvey(snapshot, _check.Nodes);
-        _faults = [.. _check.Nodes.SelectMany(_check.FindFaults), .. _monitors.FindFaults(settings.Sites, _check)];
+        _faults = [.. _check.Nodes.SelectMany(_check.FindFaults), .. _monitors.FindFaults(_map, _check)];
         _faultsOf = _faults.ToLookup(fault => (fault.Node, fault.Backend));
     }
 
@@ -68,7 +68,7 @@ internal sealed class ServiceSurvey
     private List<RequestFailure> Requests => field ??= [.. _check.FindFailedRequests(), .. Recoveries.Unconfirmed];
 
     private Dictionary<string, MonitorView> MonitorViews =>
-        field ??= _settings.Sites.Where(site => site.Monitor is not null).ToDictionary(site => site.Name, ViewOfMonitor);
+        field ??= _map.Monitors.ToDictionary(each => each.Name, each => ViewOfMonitor(each.Name, each.Site));
 
     public StatusMessages.ServiceReport Build()
     {
@@ -86,18 +86,18 @@ internal sealed class ServiceSurvey
         };
     }
 
-    private MonitorView ViewOfMonitor(SiteSettings site)
+    private MonitorView ViewOfMonitor(string name, SiteSettings site)
     {
         var frontends = _map.FrontendsOf(site.Id).Where(_check.IsOpen).ToList();
         var nodes = frontends.SelectMany(frontend => EntryNodesOf(frontend).DefaultIfEmpty(Self));
-        return _monitors.ViewOf(site, [.. nodes], frontends.SelectMany(_map.VipsOf).Select(vip => vip.Name), Monitors);
+        return _monitors.ViewOf(name, site, [.. nodes], frontends.SelectMany(_map.VipsOf).Select(vip => vip.Name), Monitors);
     }
 
     private BackendView ViewOf(string backend)
     {
         var settings = _map.FindBackend(backend)!;
         var own = _own.GetValueOrDefault(backend);
-        var monitor = _map.IsMonitored(backend) ? MonitorViews[_map.SiteOf(backend)!.Name] : null;
+        var monitor = _map.MonitorOf(backend) is { } name ? MonitorViews[name] : null;
         return new BackendView(backend, settings.Title, [.. (own?.Servers ?? []).Select(server => ViewOf(backend, server))])
         {
             Site = _map.SiteOf(backend)?.Name ?? "",
@@ -107,6 +107,7 @@ internal sealed class ServiceSurvey
             FailsOpen = own is { Failed: false } && (own.UsesSlowServers || settings.Balancing.FailOpen),
             ServesClients = !NodesThatNeed(backend).Any(node => Fails(node, backend)),
             MayBeEmpty = settings.MayBeEmpty,
+            FallsBack = settings.Http.Route is { FallsBack: true },
             NeedsPrimary = settings.Check?.Probe.Role?.NeedsWrites == true,
             PlacesUsers = settings.Balance == BalanceAlgorithm.User,
             IsChecked = settings.Servers.All(settings.IsChecked),
@@ -174,6 +175,9 @@ internal sealed class ServiceSurvey
             IsUnconfirmed = entry.Backends.Any(UnconfirmedBackends.Contains),
             HasUnservedListener = HasUnservedListener(entry, nodes),
             Monitor = entry.Kind == EntryKind.Site ? MonitorViews.GetValueOrDefault(entry.Name) : null,
+            Monitors = entry.Kind == EntryKind.Site
+                ? [.. entry.Backends.Reverse().Select(_map.MonitorOf).OfType<string>().Distinct().Select(name => MonitorViews[name])]
+                : [],
         };
     }
 

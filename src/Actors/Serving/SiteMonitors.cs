@@ -9,8 +9,8 @@ using HaActors.Net.Traffic;
 namespace HaActors.Actors.Serving;
 
 /// <summary>
-/// Runs the monitors of all sites, and raises a problem for each that fails. A standby runs them too, so that it knows their state when it
-/// takes over. One per process. Only the admin actor uses it. Times are in seconds.
+/// Runs the monitors of all sites and routes, and raises a problem for each that fails. A standby runs them too, so that it knows their
+/// state when it takes over. One per process. Only the admin actor uses it. Times are in seconds.
 /// </summary>
 internal sealed class SiteMonitors(TimeProvider time)
 {
@@ -66,13 +66,13 @@ internal sealed class SiteMonitors(TimeProvider time)
     {
         var map = ServiceMap.Of(settings);
         _now = now;
-        _sites = settings.Sites.Where(site => site.Monitor is not null).ToDictionary(site => site.Name, Advance);
+        _sites = map.Monitors.ToDictionary(each => each.Name, each => Advance(each.Name, each.Site));
         _resumed.Clear();
         _resumedLoops.Clear();
 
-        SiteMonitor Advance(SiteSettings site)
+        SiteMonitor Advance(string name, SiteSettings site)
         {
-            var monitor = Find(site.Name) ?? Create(site.Name);
+            var monitor = Find(name) ?? Create(name);
             var backend = map.FindBackend(site.Monitor!.Backend)!;
             if (isEmpty(backend.Name))
                 monitor.Pause(now);
@@ -84,7 +84,7 @@ internal sealed class SiteMonitors(TimeProvider time)
 
     public void OnCounters(ServiceMap map, DataPlaneCounters counters)
     {
-        foreach (var site in counters.Backends.Where(read => map.IsMonitored(read.Backend)).GroupBy(read => map.SiteOf(read.Backend)!.Name))
+        foreach (var site in counters.Backends.Where(read => map.IsMonitored(read.Backend)).GroupBy(read => map.MonitorOf(read.Backend)!))
             Find(site.Key)?.AddVisits(site, _now);
     }
 
@@ -101,9 +101,9 @@ internal sealed class SiteMonitors(TimeProvider time)
         }
     }
 
-    public void ReportLoops(IEnumerable<SiteSettings> sites, NodeProblems problems)
+    public void ReportLoops(ServiceMap map, NodeProblems problems)
     {
-        var looping = sites.Where(site => Find(site.Name)?.HasRedirectLoop == true).ToDictionary(site => site.Monitor!.Backend);
+        var looping = map.Monitors.Where(each => Find(each.Name)?.HasRedirectLoop == true).ToDictionary(each => each.Site.Monitor!.Backend);
         problems.Clear(ProblemKind.RedirectLoop, backend => !looping.ContainsKey(backend));
         foreach (var (backend, site) in looping)
         {

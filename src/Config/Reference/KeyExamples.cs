@@ -17,6 +17,7 @@ internal static partial class KeyExamples
         ["userlists"] = "{ staff { file = \"/etc/haactors/htpasswd\" } }",
         ["limits"] = "{ crowd { over = \"src conn-rate 20/10s\", then = reject } }",
         ["paths"] = "{ \"/api\" { to = \"10.0.0.31:8080\" } }",
+        ["routes"] = "{ beta { if = \"{ cookie(beta) yes }\", to = \"10.0.0.31:8080\" } }",
         ["check"] = "{ type = http, uri = \"/health\" }",
         ["acme"] = "{ email = \"ops@example.com\" }",
         ["alerts"] = "{ mail = [\"ops@example.com\"] }",
@@ -47,7 +48,8 @@ internal static partial class KeyExamples
     };
 
     // The same names mean something else in these blocks.
-    private static readonly string[] OtherMeanings = ["ha.node.", "ha.admin.", "ha.log.", "ha.providers.", "ha.server-defaults."];
+    private static readonly string[] OtherMeanings =
+        ["ha.node.", "ha.admin.", "ha.log.", "ha.providers.", "ha.server-defaults.", "ha.vips.NAME.routes"];
 
     public static string Format(string key, KeyEntry entry) => Join(key, FindValue(entry));
 

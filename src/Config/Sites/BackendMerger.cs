@@ -71,6 +71,8 @@ internal sealed class BackendMerger
     private void Apply(RouteReader entry, ConfigObject keys, int count, bool precedesRoute)
     {
         keys = EntryKeys.Select(keys, key => _route.Accepts(key == "backend.cache" ? "cache" : key));
+        if (entry.Owner != _route.Owner)
+            keys = EntryKeys.Select(keys, key => key != "routes");
         if (keys.Fields.IsEmpty)
             return;
         if (precedesRoute)

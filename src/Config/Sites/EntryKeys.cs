@@ -7,13 +7,15 @@ namespace HaActors.Config.Sites;
 /// <summary>Selects the keys that a site or path has written, by their rows in <see cref="SiteKeys"/>.</summary>
 internal static class EntryKeys
 {
-    public static ImmutableArray<string> List(ConfigObject block) => [.. ListNames(block).Where(name => MergeOf(name) != KeyMerge.None)];
+    /// <summary>Omits <c>routes</c>, whose result a trace shows in a step of its own.</summary>
+    public static ImmutableArray<string> List(ConfigObject block) =>
+        [.. ListNames(block).Where(name => MergeOf(name) != KeyMerge.None && SiteKeys.Find(name)?.Name != "routes")];
 
     /// <summary>Returns the keys that become settings of a backend.</summary>
     /// <param name="mergesCompression">False if <c>compress</c> can be left to the proxy.</param>
     public static ConfigObject SelectForBackend(ConfigObject block, bool mergesCompression) => Select(block, name =>
         MergeOf(name) is KeyMerge.PerBackend or KeyMerge.PerTarget && (mergesCompression || name != "compress")
-        && (name != "backend.acls" || (block.Find(["backend", "rules"]) ?? block.Find(["backend", "response-rules"])) is not null));
+        && (name != "backend.acls" || UsesAcls(block)));
 
     /// <summary>Returns the keys that also apply to another target.</summary>
     public static ConfigObject SelectPortable(ConfigObject block) => Select(block, name => MergeOf(name) == KeyMerge.PerBackend);
@@ -44,6 +46,9 @@ internal static class EntryKeys
         ConfigList list => $"[{string.Concat(list.Items.Select(Describe))}]",
         _ => Quote(((ConfigScalar)value).Text),
     };
+
+    private static bool UsesAcls(ConfigObject block) =>
+        (block.Find(["backend", "rules"]) ?? block.Find(["backend", "response-rules"]) ?? block.Find("routes")) is not null;
 
     private static string DescribeField(KeyValuePair<string, ConfigValue> field) => Quote(field.Key) + Describe(field.Value);
 

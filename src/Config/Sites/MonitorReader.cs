@@ -12,11 +12,12 @@ internal static partial class MonitorReader
     private const string UrlRule = "must be a path of this site, such as \"/\" or \"/health?full=1\", in at most 200 ASCII characters "
         + "without spaces, \"//\", \"/./\", \"/..\" or \"#\"; or empty";
 
-    private static readonly string[] Keys =
+    public static readonly string[] Keys =
         ["monitor", "monitor-interval", "monitor-timeout", "monitor-expect-status", "monitor-expect-string"];
 
     /// <summary>Returns null if the site has none. A default does not apply where the proxy itself responds to the URL.</summary>
-    public static MonitorSettings? Read(Section site, ImmutableArray<SiteRoute> routes)
+    /// <param name="routeName">See <see cref="MonitorSettings.RouteName"/>.</param>
+    public static MonitorSettings? Read(Section site, ImmutableArray<SiteRoute> routes, string? routeName = null)
     {
         var monitor = new MonitorSettings(
             new(site.GetMatchingText("monitor", UrlPattern(), UrlRule)),
@@ -25,6 +26,7 @@ internal static partial class MonitorReader
             HttpCheckReader.ReadStatuses(site, "monitor-expect-status"),
             site.GetText("monitor-expect-string"))
         {
+            RouteName = routeName,
             FollowsRedirects = ReferenceConf.IsDefault(site.Find("monitor-expect-status")),
         };
         if (!UrlPattern().IsMatch(monitor.Url.Text))
@@ -40,6 +42,29 @@ internal static partial class MonitorReader
             site.Reading.Fail(value, rule);
         return null;
     }
+
+    /// <summary>A route has the site's monitor if the URL leads to its entry. Its own keys replace those of the site.</summary>
+    public static ImmutableArray<MonitorSettings> ReadOfRoutes(Section site, ImmutableArray<SiteRoute> routes)
+    {
+        List<(MonitorSettings Monitor, SiteRoute Route)> found = [];
+        var written = routes.Reverse().Where(route => route.Written is not null).ToList();
+        foreach (var route in written)
+        {
+            var (name, keys) = route.Written!.Value;
+            if (Read(site.DefaultsFor(keys), routes, name) is { } monitor && monitor.Backend == route.Path.Backend)
+                found.Add((monitor, route));
+        }
+
+        foreach (var unused in written.SelectMany(ListOwn).Except(found.SelectMany(each => ListOwn(each.Route))))
+            site.Reading.Fail(unused, "needs a monitor whose URL leads to the site or path that has this route");
+        return [.. found.Select(each => each.Monitor)];
+    }
+
+    /// <summary>Returns the keys of a monitor that are written in an entry of <c>routes</c>, unless they turn it off.</summary>
+    public static IEnumerable<ConfigValue> ListOwn(SiteRoute route) =>
+        route.Written is { Keys: var keys } && keys.Find("monitor") is not ConfigScalar { Text: "" }
+            ? Keys.Select(key => keys.Find(key)).OfType<ConfigValue>()
+            : [];
 
     private static TimeSpan ReadSeconds(Section site, string key, TimeSpan max)
     {

@@ -28,7 +28,9 @@ internal sealed partial class RouteReader(
 
     public PathKey Path => path;
 
-    public string Name => field ??= (parent is null ? TargetReader.ReadName(section, "backend-name") : null) ?? path.ToBackendName(host);
+    public string Name => field ??= OwnRoute is { Name: var route }
+        ? Names.ToEntryName($"{parent!.Name}-route-{route}")
+        : (parent is null ? TargetReader.ReadName(section, "backend-name") : null) ?? path.ToBackendName(host);
 
     public ConfigObject Block => block;
 
@@ -54,7 +56,7 @@ internal sealed partial class RouteReader(
     private bool MergesCompression => Entries.Any(entry => entry.Find(["backend", "compression"]) is not null);
 
     /// <summary>The nearest level that sets a target.</summary>
-    private RouteReader Owner => HasTarget(block) ? this : parent?.Owner ?? this;
+    public RouteReader Owner => Role != PathRole.Route && HasTarget(block) ? this : parent?.Owner ?? this;
 
     private string? Target => TargetKey is "to-nodes" or "php" or "fastcgi" ? "to" : TargetKey;
 
@@ -70,7 +72,7 @@ internal sealed partial class RouteReader(
     /// <summary>A path with <c>php</c> but without <c>root</c> runs the scripts of the enclosing folder.</summary>
     private RouteReader FolderOwner => (RunsPhp ? Levels.FirstOrDefault(level => level.Block.Find("root") is not null) : null) ?? Owner;
 
-    private string StickyCookie => $"ha-{Names.ShortHash(Owner.Name)}";
+    private string StickyCookie => $"ha-{Names.ShortHash(OwnRoute is { Name: var route } ? $"{Owner.Name}@{route}" : Owner.Name)}";
 
     private bool IsInternal => Owner.Block.Find("internal") is not null && section.GetBool("internal");
 
@@ -94,10 +96,11 @@ internal sealed partial class RouteReader(
 
     public SiteRoute Read(Section defaults)
     {
-        RejectUnusedKeys();
+        if (Role != PathRole.Route)
+            RejectUnusedKeys();
         if (IsPlainPath)
             TargetReader.WarnOfAppendedPath(block, path.Text, section.Reading);
-        var overrides = InheritBlock("backend", defaults);
+        var overrides = InheritBackend(defaults);
         var backend = new BlockBuilder(block);
         var cache = InheritBlock("cache", defaults);
         if (Target == "to")
@@ -115,7 +118,8 @@ internal sealed partial class RouteReader(
         if (section.GetBool("compress"))
             backend.Set("compression", new BlockBuilder(block).SetList("algo", [Derive(block, "gzip"), Derive(block, "br")]));
         var rules = InheritList("rules", defaults).ToList();
-        backend.SetList("rules", rules).SetList("response-rules", InheritList("response-rules", defaults));
+        var routeRules = ListRouteRules().ToList();
+        backend.SetList("rules", [.. rules, .. routeRules]).SetList("response-rules", InheritList("response-rules", defaults));
         var passwordFile = section.GetScalar("password-file") is { Text.Length: > 0 } file ? file : null;
         var settings = new RouteSettings(Target is null ? RouteTarget.None : SiteKeys.Find(Target)!.Target)
         {
@@ -126,6 +130,9 @@ internal sealed partial class RouteReader(
             Response = Target == "respond" ? TargetReader.ReadResponse(section) : null,
             Users = passwordFile is null ? null : UserListReader.ReadPasswordFile(section.Reading, passwordFile),
             SiteRuleCount = rules.Count,
+            Routes = [.. Routes.Select(route => new NamedRoute(route.Name, route.Servers.Name))],
+            RouteRuleCount = routeRules.Count,
+            FallsBack = FallsBack,
             StrippedPrefix = (Owner.Block.Find("strip-prefix") is null ? FolderOwner : this).ReadStrippedPrefix(),
             IsInternal = IsInternal,
             IsWithinPhpSite = Levels.Any(level => level.RunsPhp),
@@ -138,7 +145,7 @@ internal sealed partial class RouteReader(
         var counts = ReadRateLimitCounts(hasLimit: rate is not null);
         var isLogged = section.GetBool("log");
         var cors = CorsReader.Read(section, path, InheritBlock("headers", defaults));
-        if (parent is not null)
+        if (parent is not null && Role != PathRole.Route)
             section.RejectUnknownKeys();
         var part = new SitePath(path.Text, Name)
         {
@@ -149,7 +156,7 @@ internal sealed partial class RouteReader(
             IsLogged = parent is null || block.Find("log") is not null ? isLogged : null,
             Cors = cors,
             HasRateLimit = rate is not null,
-            Keys = Role == PathRole.Merged ? [] : EntryKeys.List(block),
+            Keys = Role > PathRole.Addition ? [] : EntryKeys.List(block),
             Includes = [.. Levels.Select(level => level.Name)],
             Merges = [.. Merges],
             ExemptFrom = [.. ExemptFrom],
@@ -157,8 +164,9 @@ internal sealed partial class RouteReader(
         part = AddGuards(part, settings, overrides);
         return new SiteRoute(part, settings, SiteEntries.Customize(backend.Build(), overrides, defaults: null))
         {
-            Parent = parent?.Name,
-            ChangesPool = EntryKeys.ChangesPool(block),
+            Parent = (Role == PathRole.Route ? OuterRoute : parent)?.Name,
+            ChangesPool = ChangesPool(),
+            Written = OwnRoute,
             HasDefaultCodings = section.GetBool("compress") && overrides?.Find(["compression", "algo"]) is null,
             StickyCookie = Target == "to" && section.GetBool("sticky") ? StickyCookie : null,
             RateLimit = rate,
@@ -277,8 +285,8 @@ internal sealed partial class RouteReader(
 
     private void AddServers(BlockBuilder backend, ConfigObject? overrides)
     {
-        var servers = TargetReader.ReadServers(section, Owner.Block, out var encrypts);
-        TargetReader.AddNodes(backend, Owner.Block);
+        var servers = TargetReader.ReadServers(section, ServerOwner.Block, out var encrypts);
+        TargetReader.AddNodes(backend, ServerOwner.Block);
         if (encrypts)
             backend.Set("tls", new BlockBuilder(block).Set("enabled", "on"));
         encrypts |= overrides?.Find(["tls", "enabled"]) is ConfigScalar { Text: "on" or "true" or "yes" };

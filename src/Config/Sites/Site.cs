@@ -29,6 +29,9 @@ internal sealed record Site(
     /// <summary>Null if it has none. <see cref="SiteBinder"/> adds the covered backends.</summary>
     public MonitorSettings? Monitor { get; init; }
 
+    /// <summary>Likewise, the monitors of its <c>routes</c>.</summary>
+    public ImmutableArray<MonitorSettings> RouteMonitors { get; init; } = [];
+
     public SiteSettings Settings { get; } = new([.. Hosts.Select(host => host.Text)], UsesTls, [.. Routes.Select(route => route.Path)])
     {
         OwnFrontend = OwnFrontend,
@@ -49,8 +52,11 @@ internal sealed record Site(
 /// <param name="Backend">The keys of its backend.</param>
 internal sealed record SiteRoute(SitePath Path, RouteSettings Settings, ConfigObject Backend)
 {
-    /// <summary>The backend of the path or site that encloses this one; null for the site.</summary>
+    /// <summary>The backend of the path or site that encloses this one, or of that entry's route of the same name; else null.</summary>
     public string? Parent { get; init; }
+
+    /// <summary>For <see cref="PathRole.Route"/>: its entry of <c>routes</c>.</summary>
+    public (string Name, ConfigObject Keys)? Written { get; init; }
 
     /// <summary>True if it sets a key that makes it use its servers differently from <see cref="Parent"/>.</summary>
     public bool ChangesPool { get; init; }

@@ -18,7 +18,7 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
     {
         if (sites.Count == 0 || !sites.SelectMany(site => site.Routes).All(route => _backends.ContainsKey(route.Path.Backend)))
             return services;
-        var bound = services with { Sites = [.. sites.Select(site => BindBackends(site) with { Monitor = BindMonitor(site) })] };
+        var bound = services with { Sites = [.. sites.Select(site => BindMonitors(site, BindBackends(site)))] };
         // Visitors reach a loopback bind with accept-proxy only through another proxy, which has the standard port.
         if (services.Frontends.FirstOrDefault(frontend => frontend.Name == SiteSettings.TlsFrontend) is { Binds: [var first, ..] } secure
             && !secure.Binds.Any(bind => bind.Port == 443)
@@ -65,6 +65,8 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
                 ChangeRoute(route.Path.Backend, settings => settings with { PassScope = site.Settings.Name });
             if (route.WaitingRoomKey is { } key)
                 WaitingRoomReader.Validate(named, key, reading);
+            if (route.Written is not null)
+                RouteKeys.ValidateBackend(written.Find(["ha", "backends", named.Name]), runsScripts: named.Http.Php is not null, reading);
             if (route.Parent is not null)
                 ShareServers(route, _backends[route.Path.Backend], _backends[route.Parent]);
         }
@@ -103,6 +105,14 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
             addresses.ForEach(address => byAddress.TryAdd(address, group));
         }
 
+        // A path that is sent to the servers of a route may name the content of any entry that has those servers.
+        foreach (var backend in servers)
+        {
+            var joined = backend.Http.Route!.Routes.Select(route => byBackend.GetValueOrDefault(route.Backend)).ToHashSet();
+            foreach (var name in joined.Count == 0 ? [] : byBackend.Keys.Where(name => joined.Contains(byBackend[name])).ToList())
+                byBackend[name] = byBackend[backend.Name];
+        }
+
         return byBackend;
     }
 
@@ -117,15 +127,34 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
         || written.Find(["ha", "backends", route.Path.Backend, .. key]) is not null
         || (route.Path.Role == PathRole.Merged && written.Find(["ha", "backends", route.Parent!, .. key]) is not null);
 
-    private MonitorSettings? BindMonitor(Site site)
+    /// <summary>The first monitor that has the servers of a backend covers it.</summary>
+    private SiteSettings BindMonitors(Site site, SiteSettings bound)
     {
-        if (site.Monitor is not { } monitor)
-            return null;
-        var covered = site.Settings.Backends.Select(name => _backends[name])
-            .Where(backend => !backend.NeedsServers || backend.HasServersOf(_backends[monitor.Backend])).ToList();
-        foreach (var backend in covered)
-            _backends[backend.Name] = backend with { UsesStatusProbe = false };
-        return monitor with { Covered = [.. covered.Select(backend => backend.Name)], MaxHeadBytes = services.Node.BufferSize };
+        var open = site.Settings.Backends.Select(name => _backends[name]).ToList();
+        var own = site.Monitor is null ? null : Cover(site.Monitor);
+        List<MonitorSettings> ofRoutes = [];
+        foreach (var monitor in site.RouteMonitors)
+        {
+            if (open.Exists(backend => backend.Name == monitor.Backend))
+                ofRoutes.Add(Cover(monitor));
+            else if (FindOwnKey(monitor) is { } unused)
+                reading.Fail(unused, "has no effect, because the monitor of the site or of an earlier route requests the same servers");
+        }
+
+        return bound with { Monitor = own, RouteMonitors = [.. ofRoutes] };
+
+        ConfigValue? FindOwnKey(MonitorSettings monitor) =>
+            MonitorReader.ListOwn(site.Routes.First(route => route.Path.Backend == monitor.Backend)).FirstOrDefault();
+
+        MonitorSettings Cover(MonitorSettings monitor)
+        {
+            var covered = open.FindAll(
+                backend => backend.NeedsServers ? backend.HasServersOf(_backends[monitor.Backend]) : monitor.RouteName is null);
+            open.RemoveAll(covered.Contains);
+            foreach (var backend in covered)
+                _backends[backend.Name] = backend with { UsesStatusProbe = false };
+            return monitor with { Covered = [.. covered.Select(backend => backend.Name)], MaxHeadBytes = services.Node.BufferSize };
+        }
     }
 
     private bool HidesHttp3(Site site, FrontendSettings frontend)

@@ -88,7 +88,11 @@ internal static class SiteReader
             Http3 = section.Find("http3") is { } http3 && !ReferenceConf.IsDefault(http3) ? http3 : null,
             WantsHttp3 = wantsHttp3 && usesTls,
         };
-        site = site with { Monitor = MonitorReader.Read(section, site.Routes) };
+        site = site with
+        {
+            Monitor = MonitorReader.Read(section, site.Routes),
+            RouteMonitors = MonitorReader.ReadOfRoutes(section, site.Routes),
+        };
         section.RejectUnknownKeys();
         return site;
     }
@@ -122,7 +126,8 @@ internal static class SiteReader
         var patterns = entries.Where(entry => entry.Key.Pattern is not null).Select(entry => Create(entry.Key, entry.Block)).ToList();
         GuardExemptions.Resolve(patterns, site.Reading);
         GuardExemptions.RefuseUseless([.. patterns, .. prefixes], site.Reading);
-        return [.. patterns, .. BackendMerger.Run(patterns, prefixes, site.Reading), .. prefixes];
+        List<RouteReader> all = [.. patterns, .. BackendMerger.Run(patterns, prefixes, site.Reading), .. prefixes];
+        return [.. RouteReader.ListRouteBackends(all), .. all];
 
         RouteReader Create(PathKey key, ConfigObject block) => prefixes.First(other => other.Path.Encloses(key)).CreateChild(key, block);
     }

@@ -63,7 +63,7 @@ internal sealed class UnreachableRules(NodeConfiguration services, ConfigObject 
             if (site is null && (testsHost || rule.When is null || frontend.Backend != SiteSettings.UnknownBackend))
                 continue;
             Record(line, rule, $"never applies to {site?.Name ?? "a site"}, because a site selects its own servers; "
-                + "in the site, write paths { \"/api\" { to = \"HOST:PORT\" } }, with \"*.php\" or \"~REGEX\" for a pattern");
+                + "in the site, write paths { \"/api\" { to = \"HOST:PORT\" } }, or routes for any other condition");
         }
     }
 
@@ -73,14 +73,17 @@ internal sealed class UnreachableRules(NodeConfiguration services, ConfigObject 
         var hasNoContent = route.Target is RouteTarget.Redirect or RouteTarget.Response or RouteTarget.None;
         var withoutContent = hasNoContent ? "never applies, because the site or path has neither to nor root" : null;
         string? ended = null;
+        var isExempt = false;
         var mayChangeHost = services.Frontends.Any(frontend => frontend.Http is { Sites.IsEmpty: false } own && own.Rules.Any(SetsHost));
         foreach (var (i, (rule, line)) in Pair(http.Rules, block.Find("rules")).Index())
         {
-            if (i == route.SiteRuleCount)
+            if (i == route.SiteRuleCount + route.RouteRuleCount)
                 ended ??= withoutContent;
             var isForOthers = !mayChangeHost && FindRequiredHosts(rule.When) is [_, ..] hosts
                 && !hosts.Exists(host => MayServe(site, host));
-            Record(line, rule, ended ?? (isForOthers ? $"never applies, because its host is not a name of site {site.Name}" : null));
+            var skipped = isExempt && rule.Action.Has(ActionTraits.SelectsBackend) ? null : ended;
+            isExempt |= ended is null && rule.When is null && rule.Action.Has(ActionTraits.Exempts);
+            Record(line, rule, skipped ?? (isForOthers ? $"never applies, because its host is not a name of site {site.Name}" : null));
             mayChangeHost |= SetsHost(rule);
             if (rule.When is null && rule.Action.Has(ActionTraits.Responds | ActionTraits.Exempts))
                 ended ??= $"never applies, because it follows \"{rule.Description}\", which has no condition";

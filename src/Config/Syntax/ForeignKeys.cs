@@ -24,7 +24,7 @@ internal static class ForeignKeys
             "backend = app (with ha.backends.app.servers = [\"10.0.0.21:8080\"])"),
         ("upstream upstreams to targets", "servers", "servers = [\"10.0.0.21:8080\"]"),
         ("server-name server-alias domain domains names host hosts", "paths", "aliases = [\"www.example.com\"]"),
-        ("location locations handle handle-path route routes", "paths", "paths { \"/api\" { to = \"10.0.0.31:8080\" } }"),
+        ("location locations handle handle-path route", "paths", "paths { \"/api\" { to = \"10.0.0.31:8080\" } }"),
         ("bind", "paths",
             "ha.frontends.sites-https.bind = [\"10.0.0.11:443\"] (outside this block, for all sites with HTTPS), "
             + "or ha.frontends.sites-http.bind = [\"10.0.0.11:80\"] (for HTTP; a site's own port goes into its name)"),

@@ -23,7 +23,7 @@ namespace HaActors.Host.Commands;
 /// <param name="Aliases">Separated by spaces.</param>
 /// <param name="Backends">Separated by spaces.</param>
 [BriefColumns("site state servers requests errors availability withoutPlanned certificate? failsOn? monitor? interval? result? "
-    + "waiting? waitSeconds?")]
+    + "waiting? waitSeconds? routes?")]
 internal sealed record SiteRow(
     string Site,
     string State,
@@ -65,6 +65,9 @@ internal sealed record SiteRow(
 
     /// <summary>The longest wait among them.</summary>
     public long WaitSeconds { get; init; }
+
+    /// <summary>Each route with its state, as in <c>beta=up /api@v2=down</c>. The states are those of a site, and fallback.</summary>
+    public string Routes { get; init; } = "";
 }
 
 /// <summary>Adds traffic, certificates and availability to the state of each site.</summary>
@@ -124,6 +127,7 @@ internal static class SiteTable
                 MonitorResult = view.Monitor?.Result ?? "",
                 Waiting = nodes.Sum(node => node.RoomClients),
                 WaitSeconds = nodes.Select(node => node.RoomWaitSeconds).DefaultIfEmpty().Max(),
+                Routes = DescribeRoutes(site, view),
             };
         }
     }
@@ -133,5 +137,20 @@ internal static class SiteTable
         EntryState.Up => "up",
         EntryState.Degraded or EntryState.Partial => "degraded",
         _ => "down",
+    };
+
+    private static string DescribeRoutes(SiteSettings site, EntryView view) => string.Join(
+        ' ',
+        from path in site.Paths
+        where path.Role == PathRole.Route && path.Pool == path.Backend
+        join backend in view.Backends on path.Backend equals backend.Name
+        select $"{path.Prefix.TrimStart('@')}={DescribeRoute(backend)}");
+
+    private static string DescribeRoute(BackendView route) => route switch
+    {
+        { FallsBack: true, IsEmpty: true } => "fallback",
+        { ServesClients: false } or { Downtime.End: 0 } => "down",
+        _ when route.Servers.Any(server => server.IsDead) => "degraded",
+        _ => "up",
     };
 }

@@ -45,10 +45,10 @@ internal sealed class MonitorTrial
     public MonitorTrial(NodeConfiguration previous, NodeConfiguration next, HashSet<string> passing)
     {
         var sites = ChangedSites.ListMonitored(previous, next);
-        var before = previous.Sites.ToDictionary(site => site.Name, site => site.Monitor);
+        var before = ServiceMap.Of(previous).Monitors.ToDictionary(each => each.Name, each => each.Site.Monitor);
         Changed = [.. sites.Select(site => site.Name)];
-        _added = [.. Changed.Except(before.Keys)];
-        _guarded = [.. sites.Where(site => IsSame(before.GetValueOrDefault(site.Name), site.Monitor!)).Select(site => site.Name)];
+        _added = [.. Changed.Except(before.Keys).Except(previous.Sites.Select(site => site.Name))];
+        _guarded = [.. sites.Where(site => IsSame(before.GetValueOrDefault(site.Name), site.Site.Monitor!)).Select(site => site.Name)];
         _guarded.IntersectWith(passing);
 
         // A monitor has no login, which the application may now need. And a rollback must not admit a client again.
@@ -59,8 +59,9 @@ internal sealed class MonitorTrial
     public HashSet<string> Changed { get; }
 
     /// <summary>Names what a planned outage of a site needs.</summary>
+    /// <param name="site">Or the title of one of its routes.</param>
     public static string Advise(string site) =>
-        $"If that is planned, first run haactors alerts silence {site} --for 1h, or add --watch no.";
+        $"If that is planned, first run haactors alerts silence {site.Split('/', '@')[0]} --for 1h, or add --watch no.";
 
     /// <summary>Returns the sites whose failure stops the rollout.</summary>
     public List<string> ListBroken(IReadOnlyDictionary<string, WatchedMonitor> monitors) =>

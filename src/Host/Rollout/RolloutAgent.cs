@@ -291,7 +291,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
     // A rollback discards the results too, and a script may try again before there are new ones.
     private async Task<HashSet<string>> FindPassingMonitorsAsync(NodeConfiguration settings)
     {
-        if (settings.Sites.All(site => site.Monitor is null))
+        if (!settings.Sites.Any(site => site.ListMonitors().Any()))
             return _passedBeforeTrial = [];
         var passing = from each in (await node.WatchAsync(settings, new HashSet<string>())).Monitors
                       let reading = each.Value.Reading

@@ -58,12 +58,8 @@ internal static class ServiceStates
         NodeConfiguration settings, StatusMessages.ServiceReport service, Silences silences, IReadOnlySet<string> changed)
     {
         var sites = service.Sites.Where(site => site.Monitor is not null).ToList();
-        var monitors = sites.ToDictionary(site => site.Name, site => new WatchedMonitor(site.Monitor!.Reading)
-        {
-            IsSilenced = silences.CoversSite(site.Name)
-                || site.Backends.Any(each => each.Name == site.Monitor.Backend && silences.CoversKey(StatusReport.KeyOfRequests(each))),
-            FailsVisitors = site.Backends.Any(backend => service.FailingVisits.Contains(backend.Name)),
-        });
+        var monitors = service.Sites.SelectMany(site => site.Monitors, (site, monitor) => (monitor.Name, Watch(site, monitor)))
+            .ToDictionary();
         var planned = sites.FindAll(site => changed.Contains(site.Name) && monitors[site.Name].IsSilenced);
         var failing = planned.Where(site => site.Monitor!.Reading.Failure.Length > 0 || monitors[site.Name].FailsVisitors);
         var rest = service with
@@ -73,6 +69,13 @@ internal static class ServiceStates
             Trends = service.Trends.RemoveRange(failing.SelectMany(site => site.Frontends)),
         };
         return new(Compute(settings, rest), monitors);
+
+        WatchedMonitor Watch(EntryView site, MonitorView monitor) => new(monitor.Reading)
+        {
+            IsSilenced = silences.CoversSite(site.Name)
+                || site.Backends.Any(each => each.Name == monitor.Backend && silences.CoversKey(StatusReport.KeyOfRequests(each))),
+            FailsVisitors = site.Backends.Any(backend => service.FailingVisits.Contains(backend.Name)),
+        };
     }
 
     /// <summary>Compares the services with those that worked before a rollout.</summary>

@@ -23,6 +23,8 @@ public enum ActionTraits
     /// <summary>A later guard may test its result, and running it again changes nothing.</summary>
     FeedsGuards = 16,
     SetsVariable = 32,
+
+    /// <summary>It selects a backend or a route, so an exemption does not skip it.</summary>
     SelectsBackend = 64,
     RewritesPath = 128,
 }

@@ -12,7 +12,7 @@ public sealed class MonitorRouting(IReadOnlyList<(SitePath Path, RouteSettings S
     {
         var written = monitor.Url.Path;
         var path = Encode(Uri.UnescapeDataString(written));
-        var entries = routes.Where(route => route.Path.Role != PathRole.Merged && Matches(route.Path, path)).ToList();
+        var entries = routes.Where(route => route.Path.Role <= PathRole.Addition && Matches(route.Path, path)).ToList();
         var target = entries.First(route => route.Path.Pattern is null || route.Path.Role == PathRole.Target);
         var applied = entries[..(entries.FindIndex(route => route.Path.Pattern is null) + 1)].AsEnumerable().Reverse().ToList();
         var selected = applied.Select(route => route.Path).Aggregate(target, Merge);
@@ -22,7 +22,7 @@ public sealed class MonitorRouting(IReadOnlyList<(SitePath Path, RouteSettings S
         var kept = written.Split('/').Skip(selected.Settings.StrippedPrefix.Split('/').Length);
         return monitor with
         {
-            Backend = selected.Path.Backend,
+            Backend = selected.Settings.Routes.FirstOrDefault(route => route.Name == monitor.RouteName)?.Backend ?? selected.Path.Backend,
             Target = new($"/{string.Join('/', kept)}{monitor.Url.Query}"),
             Headers = [.. applied[0].Settings.RequestHeaders, .. applied.Skip(1).SelectMany(route => route.Settings.Own!.RequestHeaders)],
         };

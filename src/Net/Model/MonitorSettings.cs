@@ -17,6 +17,9 @@ public sealed record MonitorSettings(
     /// <summary>The largest response head that the proxy accepts.</summary>
     public int MaxHeadBytes { get; init; } = NodeSettings.MinBufferSize;
 
+    /// <summary>The name of the <see cref="NamedRoute"/> whose servers it requests; null for those of the site or path.</summary>
+    public string? RouteName { get; init; }
+
     /// <summary>The backend that the site's paths select for the URL.</summary>
     public string Backend { get; init; } = "";
 

@@ -45,6 +45,7 @@ public static class SiteKeys
         new("compress", Value, Anywhere, PerBackend),
         new("backend", Block, Anywhere, PerTarget, OwnPool),
 
+        new("routes", Block, WithServers, PerTarget),
         new("health", Url, WithServers, PerTarget, OwnPool),
         new("sticky", Value, WithServers, PerTarget, OwnPool),
         new("session-cookie", Value, WithServers, PerTarget, OwnPool),

@@ -8,7 +8,9 @@ namespace HaActors.Net.Model;
 /// The site's name and then its aliases, in lower case. <c>*.DOMAIN</c> stands for all names below DOMAIN. If the site has its own port,
 /// each ends with <c>:PORT</c>, and the name of <see cref="AnyHost"/> is empty.
 /// </param>
-/// <param name="Paths">Patterns in the order of the file, merged parts, then prefixes from the longest. The last is the site.</param>
+/// <param name="Paths">
+/// Routes, patterns in the order of the file, merged parts, then prefixes from the longest. The last is the site.
+/// </param>
 public sealed record SiteSettings(ImmutableArray<string> Hosts, bool UsesTls, ImmutableArray<SitePath> Paths)
 {
     /// <summary>The frontend of the sites that use TLS.</summary>
@@ -37,6 +39,9 @@ public sealed record SiteSettings(ImmutableArray<string> Hosts, bool UsesTls, Im
     /// <summary>Null if visitors and the status probe decide whether the site is down.</summary>
     public MonitorSettings? Monitor { get; init; }
 
+    /// <summary>The monitors of its <c>routes</c> that have other servers.</summary>
+    public ImmutableArray<MonitorSettings> RouteMonitors { get; init; } = [];
+
     /// <summary>0 unless the site has its own port.</summary>
     public int Port => Name.IndexOf(':') is >= 0 and var colon ? int.Parse(Name.AsSpan(colon + 1), CultureInfo.InvariantCulture) : 0;
 
@@ -62,6 +67,15 @@ public sealed record SiteSettings(ImmutableArray<string> Hosts, bool UsesTls, Im
 
     public IEnumerable<string> Folders => Paths.Select(path => path.Folder).OfType<string>().Distinct();
 
+    /// <summary>Returns each monitor with the title of its site or route, and with the site as if that were its only monitor.</summary>
+    public IEnumerable<(string Name, SiteSettings Site)> ListMonitors()
+    {
+        if (Monitor is not null)
+            yield return (Name, this);
+        foreach (var monitor in RouteMonitors)
+            yield return (Name + Paths.First(path => path.Backend == monitor.Backend).Prefix, this with { Monitor = monitor });
+    }
+
     public bool IsServedBy(string frontend) => frontend == Frontend || (AlsoServesHttp && frontend == PlainFrontend);
 
     /// <summary>Whether the frontend serves the site, or redirects to it.</summary>
@@ -72,7 +86,7 @@ public sealed record SiteSettings(ImmutableArray<string> Hosts, bool UsesTls, Im
 }
 
 /// <summary>A part of a site.</summary>
-/// <param name="Prefix">A path without a trailing slash, or a pattern as written; empty for the whole site.</param>
+/// <param name="Prefix">A path without a trailing slash, or a pattern as written; empty for the whole site. A route appends @NAME.</param>
 /// <param name="Backend">Has the rules and counters of this part.</param>
 public sealed record SitePath(string Prefix, string Backend)
 {
@@ -141,6 +155,9 @@ public enum PathRole
 
     /// <summary>Generated for a <see cref="PathMerge"/>. It matches nothing.</summary>
     Merged,
+
+    /// <summary>Has the servers of a <see cref="NamedRoute"/>. It matches nothing.</summary>
+    Route,
 }
 
 /// <summary>The keys with which an entry restricts access, in the order in which they run.</summary>
@@ -168,6 +185,10 @@ public enum GuardKinds
 /// <param name="Entry">The backend of an entry that also matches the request.</param>
 /// <param name="Backend">Has the keys of both.</param>
 public sealed record PathMerge(string Entry, string Backend);
+
+/// <summary>An entry of <c>routes</c>: other servers for the requests that a site or path has admitted.</summary>
+/// <param name="Backend">Supplies the servers, sessions and cache. The rules and all else stay those of the site or path.</param>
+public sealed record NamedRoute(string Name, string Backend);
 
 /// <summary>Tells the keys of an entry from those that its backend has inherited.</summary>
 /// <param name="InheritedRuleCount">How many of the backend's first rules come from the enclosing levels.</param>
@@ -229,6 +250,15 @@ public sealed record RouteSettings(RouteTarget Target)
 
     /// <summary>How many of the backend's first rules are the site's. The others run after the rewrite.</summary>
     public int SiteRuleCount { get; init; }
+
+    /// <summary>In the order of the file.</summary>
+    public ImmutableArray<NamedRoute> Routes { get; init; } = [];
+
+    /// <summary>How many rules after the site's stand for the conditions of <see cref="Routes"/>. They precede the rewrite too.</summary>
+    public int RouteRuleCount { get; init; }
+
+    /// <summary>True for the backend of a <see cref="NamedRoute"/> whose requests go to the entry's servers while it has none.</summary>
+    public bool FallsBack { get; init; }
 
     /// <summary>The <see cref="HttpRule.IdentityHeaders"/> of all paths of the site, and its other reserved headers.</summary>
     public ImmutableArray<string> IdentityHeaders { get; init; } = [];

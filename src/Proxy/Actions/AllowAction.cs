@@ -8,7 +8,7 @@ public sealed record AllowAction : RuleAction
 {
     public static ActionKeyword Keyword { get; } = new(
         "allow",
-        "Skips the later rules of this list, including authentication, except use-backend.",
+        "Skips the later rules of this list, including authentication, except use-backend and use-route.",
         "allow if { src 10.0.0.0/8 }",
         Requests,
         call => call.Arguments is [] ? new AllowAction() : null);

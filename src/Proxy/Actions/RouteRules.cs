@@ -38,8 +38,9 @@ internal static partial class RouteRules
             .. In(RoutePhase.RequestHeaders, forwards ? route.RequestHeaders.Select(ToRule) : []),
             .. In(RoutePhase.InheritedRules, rules.Take(inheritedCount)),
             .. In(RoutePhase.OwnRules, rules.Take(route.SiteRuleCount).Skip(inheritedCount)),
+            .. In(RoutePhase.Target, rules.Skip(route.SiteRuleCount).Take(route.RouteRuleCount)),
             .. In(RoutePhase.Target, Rewrite(route, NamesProgram(settings)).Concat(Target(route))),
-            .. In(RoutePhase.BackendRules, rules.Skip(route.SiteRuleCount)),
+            .. In(RoutePhase.BackendRules, rules.Skip(route.SiteRuleCount + route.RouteRuleCount)),
         ];
 
         static IEnumerable<(RoutePhase, HttpRule)> In(RoutePhase phase, IEnumerable<HttpRule> part) =>

@@ -11,6 +11,8 @@ namespace HaActors.Proxy.Actions;
 /// <see cref="ActionKeyword"/> properties appear in <see cref="Keywords"/>.
 /// </summary>
 [JsonDerivedType(typeof(UseBackendAction), nameof(UseBackendAction))]
+[JsonDerivedType(typeof(ComputedBackendAction), nameof(ComputedBackendAction))]
+[JsonDerivedType(typeof(UseRouteAction), nameof(UseRouteAction))]
 [JsonDerivedType(typeof(BasicAuthAction), nameof(BasicAuthAction))]
 [JsonDerivedType(typeof(ForwardAuthAction), nameof(ForwardAuthAction))]
 [JsonDerivedType(typeof(AllowAction), nameof(AllowAction))]

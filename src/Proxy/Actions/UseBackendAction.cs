@@ -8,10 +8,15 @@ public sealed record UseBackendAction(string Backend) : RuleAction
 {
     public static ActionKeyword Keyword { get; } = new(
         "use-backend BACKEND",
-        "Selects the backend; the first matching rule wins, and later rules still run.",
+        "Selects the backend, whose name may have variables; the first matching rule wins, and later rules still run.",
         "use-backend app if { host app.example.com }",
         [RuleKind.Request, RuleKind.Connection],
-        call => call.Arguments is [var backend] ? new UseBackendAction(backend) : null);
+        call => call.Arguments switch
+        {
+            [var text] when text.Contains("%[", StringComparison.Ordinal) => new ComputedBackendAction(call.ValidateTemplate(text)),
+            [var backend] => new UseBackendAction(backend),
+            _ => null,
+        });
 
     public override ActionTraits Traits => ActionTraits.SelectsBackend;
 

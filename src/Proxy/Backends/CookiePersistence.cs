@@ -49,6 +49,9 @@ internal sealed class CookiePersistence(CookieSettings settings, ImmutableArray<
         return bound ?? ofOtherPath;
     }
 
+    /// <summary>Returns the server that the backend's own inserted cookie names, or null. Does not change the request.</summary>
+    public LoopServer? FindServer(RequestHead head, ReadOnlySpan<byte> bytes, LoopBackend backend) => _own.FindServer(head, bytes, backend);
+
     /// <summary>With <c>prefix</c>: restores the application's cookie in a complete request head.</summary>
     /// <returns>The server that the prefix names, or null.</returns>
     public LoopServer? RemovePrefixes(scoped ref HeadWriter writer, LoopBackend backend, ref RequestCookieState state) =>

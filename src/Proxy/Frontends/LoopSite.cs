@@ -25,7 +25,7 @@ internal sealed class LoopSite
     {
         Settings = settings;
         _byBackend = settings.Paths.ToDictionary(path => path.Backend, path => new LoopPath(path, loop.Backends.Get(path.Backend)));
-        _paths = [.. settings.Paths.Where(path => path.Role != PathRole.Merged).Select(path => _byBackend[path.Backend])];
+        _paths = [.. settings.Paths.Where(path => path.Role <= PathRole.Addition).Select(path => _byBackend[path.Backend])];
         Guards = new SiteGuards(_paths, loop.Rules.Readings, loop.Rules.ConditionBuffer);
         Scripts = new ScriptPermission(_paths);
         IsRedirectedToHttps = settings is { UsesTls: true, Port: 0, AlsoServesHttp: false };

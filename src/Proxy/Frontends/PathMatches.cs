@@ -1,4 +1,5 @@
 using HaActors.Net.Model;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Proxy.Frontends;
 
@@ -31,6 +32,12 @@ internal sealed class PathMatches
 
     /// <summary>True once a folder has proved to lack the requested file, so that an application routes the path.</summary>
     public bool IsRoute { get; set; }
+
+    /// <summary>True once a rule has named one of the entry's <c>routes</c>, or an unknown one.</summary>
+    public bool HasRouteName { get; set; }
+
+    /// <summary>The backend of that route, or null.</summary>
+    public IRuleBackend? NamedRoute { get; set; }
 
     /// <summary>True for the methods with which a browser loads styles, scripts, images and fonts.</summary>
     public bool MayBeAsset { get; set; }
@@ -118,7 +125,8 @@ internal sealed class PathMatches
 
     public void Clear()
     {
-        IsRoute = false;
+        IsRoute = HasRouteName = false;
+        NamedRoute = null;
         if (Selected is null && _guards.Count + _limits.Count == 0)
             return;
         Selected = Longest = RuleSource = null;

@@ -322,10 +322,13 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     public void SelectBackend(LoopBackend backend)
     {
         BackendRules = backend.Http;
-        // The pools differ if an operator has taken a server out of the path alone.
-        Backend = BackendRules?.SlotsOf is LoopBackend pool && pool.ServerCount == backend.ServerCount ? pool : backend;
+        UseServersOf(backend);
         Rules = default;
     }
+
+    /// <summary>Keeps the <see cref="BackendRules"/>. The pools differ if an operator has taken a server out of the path alone.</summary>
+    public void UseServersOf(LoopBackend backend) =>
+        Backend = backend.Http?.SlotsOf is LoopBackend pool && pool.ServerCount == backend.ServerCount ? pool : backend;
 
     /// <summary>Returns empty changes for a response, with the variables of the request.</summary>
     public MessageChanges BeginResponseChanges()

@@ -65,6 +65,11 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
     /// <summary>See <see cref="RouteSettings.SlotsOf"/>.</summary>
     public IRuleBackend? SlotsOf { get; } = settings is HttpPoolSettings { Route.SlotsOf: { } pool } ? environment.GetBackend(pool) : null;
 
+    /// <summary>Null unless the site or path has <c>routes</c>.</summary>
+    public BackendNames? Routes { get; } = settings is HttpPoolSettings { Route.Routes: [_, ..] routes }
+        ? new(routes.Select(each => (each.Name, environment.GetBackend(each.Backend))))
+        : null;
+
     /// <summary>Null unless the site or path has <c>waiting-room</c>.</summary>
     public WaitingRoomSettings? WaitingRoom { get; } = (settings as HttpPoolSettings)?.Route?.WaitingRoom;
 

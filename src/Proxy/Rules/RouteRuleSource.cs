@@ -15,7 +15,7 @@ internal enum RoutePhase
     InheritedRules,
     OwnRules,
 
-    /// <summary><c>strip-prefix</c>, and a target that responds by itself.</summary>
+    /// <summary>The conditions of <c>routes</c>, <c>strip-prefix</c>, and a target that responds by itself.</summary>
     Target,
     BackendRules,
 }

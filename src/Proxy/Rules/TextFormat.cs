@@ -22,6 +22,8 @@ public sealed partial class TextFormat
 
     private bool IsVariable { get; init; }
 
+    private bool ReadsSentPath { get; init; }
+
     /// <summary>The literal parts, without placeholders.</summary>
     public string Literal =>
         string.Concat(_parts.Where(part => part.Value.Kind == Part.Literal).Select(part => Encoding.Latin1.GetString(part.Text)));
@@ -103,6 +105,9 @@ public sealed partial class TextFormat
     /// <summary>Returns the template for the value of <c>set-var</c>.</summary>
     internal TextFormat AsVariable() => new(_parts) { IsVariable = true };
 
+    /// <summary>Returns the template that reads the path only as it was sent; null if no placeholder can hold the path.</summary>
+    internal TextFormat? WithSentPath() => _parts.Any(part => MayHoldPath(part.Value.Kind)) ? new(_parts) { ReadsSentPath = true } : null;
+
     /// <summary>Expands the template for a message.</summary>
     /// <param name="pattern">The pattern that supplies the capture groups, if any.</param>
     /// <param name="matched">The text that the pattern has just matched.</param>
@@ -134,6 +139,8 @@ public sealed partial class TextFormat
     }
 
     private static bool ReadsMap(TextConverter[] converters) => Array.Exists(converters, static converter => converter.IsMap);
+
+    private static bool MayHoldPath(Part part) => part is Part.Path or Part.Uri or Part.Variable;
 
     private static bool HasForms(Part part, byte[] name) =>
         part is Part.Path or Part.Query or Part.Uri or Part.Variable || IsHost(part, name);
@@ -178,6 +185,8 @@ public sealed partial class TextFormat
             WriteParameters(ref writer, message.Query, converters);
         else if (value.Kind == Part.Bytes)
             WriteEscaped(ref writer, message, value, text, converters);
+        else if (ReadsSentPath && MayHoldPath(value.Kind))
+            WriteSample(ref writer, message, value, text, converters, UriForm.Forwarded);
         else if (message.Request is not null && ReadsMap(converters) && HasForms(value.Kind, text))
             WriteMapLookup(ref writer, message, value, text, converters);
         else

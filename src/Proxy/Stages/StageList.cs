@@ -45,6 +45,8 @@ internal static class StageList
             headers,
             new StaticFolderStage(loop, files, resourceGuards, fallback),
             new RouteGuardStage(resourceGuards),
+            // After all guards, so that a route never changes who is admitted.
+            new NamedRouteStage(),
             // After the logins, so that only an admitted client can occupy memory.
             new BufferStage(),
             // Last, so that it serves only what passed all logins, and stores a response before rules and filters change it.

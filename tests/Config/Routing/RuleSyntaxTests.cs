@@ -64,14 +64,19 @@ public sealed class RuleSyntaxTests
     public void Example_of_every_rule_keyword_is_valid()
     {
         using var files = new TempFiles();
-        foreach (var name in new[] { "users", "robots.txt", "sites.map" })
+        foreach (var name in new[] { "users", "robots.txt", "sites.map", "nets.map" })
             files.Write(name, "");
-        var rules = RuleAction.Keywords.ToLookup(entry => entry.Stages.Contains(RuleKind.Request), entry => entry.Example);
+        var ofSites = RuleAction.Keywords.Where(entry => entry.Stages is [RuleKind.BackendRequest]).ToList();
+        var rules = RuleAction.Keywords.Except(ofSites).ToLookup(entry => entry.Stages.Contains(RuleKind.Request), entry => entry.Example);
         var templates = TemplateSyntax.Converters.Concat(RequestValues.All)
             .ToLookup(entry => entry.Name is "be_name" or "srv_name", entry => $"set-header X-A {entry.Example}");
 
         TestConfig.ReadValid(Site + $$"""
             ha.backends.login.rules = [deny]
+            ha.sites."a.test:81" {
+              to = "a:80", https = off, routes.b.to = "b:80"
+              rules = {{JsonSerializer.Serialize(ofSites.Select(entry => entry.Example))}}
+            }
             ha.frontends.www {
               rules-see-changes = true
               acls.all = {{JsonSerializer.Serialize(ConditionTable.Entries.Select(entry => entry.Example))}}

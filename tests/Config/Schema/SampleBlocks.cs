@@ -33,6 +33,7 @@ internal static class SampleBlocks
         new(ConfigSchema.Providers, "ha.providers.x", "type = program, query = /bin/true, claim = /bin/true", "timeout", "2s", "3s"),
         new(ConfigSchema.Sites, "ha.sites.\"wiki.example.com\"", "to = \"a:80\"", "health", "/a", "/b", "site wiki.example.com"),
         new(ConfigSchema.Paths, "ha.sites.\"shop.example.to\".paths.\"/v1.0\"", "to = \"a:80\"", "health", "/a", "/b"),
+        new(ConfigSchema.Routes, "ha.sites.\"shop.example.to\".routes.x", "to = \"a:80\"", "health", "/a", "/b"),
         new(ConfigSchema.Services, "ha.services.x", "listen = \"*:81\", to = a", "timeout", "2h", "3h", "frontend x, TCP port 0.0.0.0:81"),
         new(ConfigSchema.Frontends, "ha.frontends.x", "bind = \"*:81\", backend = app", "maxconn", "2", "3",
             "frontend x, TCP port 0.0.0.0:81"),

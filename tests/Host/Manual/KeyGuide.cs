@@ -37,6 +37,8 @@ internal sealed record KeyGuide(string Page, string Example)
         ["redirect"] = Site("web/sites.md#add-a-site", "redirect = \"https://example.com\""),
         ["respond"] = Site("web/sites.md#add-a-site", "respond { status = 410, body = \"This site has closed.\" }"),
         ["aliases"] = Site("web/sites.md#add-a-site", To, "aliases = [\"example.com\"]"),
+        ["routes"] = Site(
+            "web/route-requests.md#route-by-cookie-or-query", To, "routes.beta { if = \"{ cookie(beta) yes }\", to = \"10.0.0.31:8080\" }"),
         ["paths"] = Site("web/sites.md#how-paths-match", To, "paths.\"/api\" { to = \"10.0.0.31:8080\", strip-prefix = on }"),
         ["backend-name"] = Site("web/sites.md#combine-sites-with-frontends", To, "backend-name = app"),
         ["frontend-name"] = Site("web/sites.md#combine-sites-with-frontends", To, "frontend-name = www"),

@@ -57,7 +57,8 @@ public sealed class LiveCauseTests
     private static EntryView Monitored(string name, string result, int hour)
     {
         var failure = new MonitorFailure(name, "h1", result, At(hour).ToUnixTimeMilliseconds()) { HasClients = true };
-        return Site(name, Working) with { State = EntryState.Down, Monitor = new($"http://{name}/", name, result, 10, [failure]) };
+        var monitor = new MonitorView($"http://{name}/", name, result, 10, [failure]) { Name = name };
+        return Site(name, Working) with { State = EntryState.Down, Monitor = monitor, Monitors = [monitor] };
     }
 
     private static IEnumerable<LiveCause> Evaluate(EntryView[] entries, params RequestFailure[] requests)
