@@ -8,6 +8,8 @@ public sealed class HaproxyRedirectTests
     [InlineData(" redir http://b.test", "/a?b", "http://b.test/a?b")]
     [InlineData("\nredirect prefix / drop-query append-slash", "/a/b?c", "/a/b/")]
     [InlineData("\nredirect prefix /x drop-query append-slash", "/a/", "/x/a/")]
+    [InlineData("\nredirect location /search?x=1 keep-query code 301", "/a?utm=b", "/search?x=1&utm=b")]
+    [InlineData("\nredirect prefix /x keep-query", "/a?b", "/x/a?b")]
     public void Redirect_has_the_same_location_as_in_haproxy(string text, string path, string location)
     {
         var import = ImportRun.Of(haproxy: Site + text);

@@ -94,10 +94,10 @@ internal sealed partial class AclReader
     }
 
     // Finds the map files in a rule. Keep this pattern consistent with the map syntax that the template parser accepts.
-    [GeneratedRegex(@",map(?:[-_](?:beg|end|str))?\(([^,()]+)")]
+    [GeneratedRegex(@",map(?:[-_](?:beg|end|ip|reg|str))?\(([^,()]+)")]
     private static partial Regex MapFilePattern();
 
     // Finds the files of lists and maps.
-    [GeneratedRegex("""(?<=\s-f\s+)(?:"[^"]*"|'[^']*'|\S+)|(?<=,map(?:[-_](?:beg|end|str))?\()[^,()]+""")]
+    [GeneratedRegex("""(?<=\s-f\s+)(?:"[^"]*"|'[^']*'|\S+)|(?<=,map(?:[-_](?:beg|end|ip|reg|str))?\()[^,()]+""")]
     private static partial Regex FilePattern();
 }

@@ -134,6 +134,6 @@ internal sealed partial record ActionSyntax(string[] Words, RuleKind Kind, Confi
     private static partial Regex ForeignCapture();
 
     // The path of a map within a placeholder. It is never sent.
-    [GeneratedRegex(@"(?<=(?<![%\\])%\[[^\]]*,map([_-](str|beg))?\()[^,)\]\p{Cc}]+")]
+    [GeneratedRegex(@"(?<=(?<![%\\])%\[[^\]]*,map([_-](str|beg|end|ip|reg))?\()[^,)\]\p{Cc}]+")]
     private static partial Regex MapPath();
 }

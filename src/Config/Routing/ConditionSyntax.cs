@@ -22,6 +22,7 @@ internal sealed class ConditionSyntax
         ["dir"] = HttpMatch.Directory,
         ["dom"] = HttpMatch.Domain,
         ["ip"] = HttpMatch.Address,
+        ["int"] = HttpMatch.Integer,
         ["reg"] = HttpMatch.Regex,
         ["found"] = HttpMatch.Present,
     };
@@ -75,14 +76,14 @@ internal sealed class ConditionSyntax
     /// Parses a condition on a part of the message that needs no name argument, such as the path. Returns null if the syntax does not
     /// match.
     /// </summary>
-    public HttpCondition.Text? ParseText(HttpSubject subject, bool ignoreCase = false) =>
+    public HttpCondition? ParseText(HttpSubject subject, bool ignoreCase = false) =>
         Argument is null ? CreateComparison(subject, _match ?? HttpMatch.Exact, ignoreCase) : null;
 
     /// <summary>
     /// Parses a condition that compares a named part of the message, such as a header, or tests that it exists. Returns null if the syntax
     /// does not match.
     /// </summary>
-    public HttpCondition.Text? ParseNamedText(HttpSubject subject)
+    public HttpCondition? ParseNamedText(HttpSubject subject)
     {
         if (Argument is null)
             return null;
@@ -102,7 +103,7 @@ internal sealed class ConditionSyntax
             return ParseRanges(0, LeadingNumber.Max, (first, last) => new HttpCondition.Number(call, first, last));
         var usual = kind == ValueKind.Address && _converters.Length == 0 ? HttpMatch.Address : HttpMatch.Exact;
         var match = _match ?? (Values.IsEmpty ? HttpMatch.Present : usual);
-        return CreateComparison(HttpSubject.Value, match, ignoreCase: false) is { } test ? test with { Name = call } : null;
+        return CreateComparison(HttpSubject.Value, match, ignoreCase: false, call);
     }
 
     /// <summary>True if <c>query-raw</c> and <c>cookie-raw</c> accept the name.</summary>
@@ -141,6 +142,10 @@ internal sealed class ConditionSyntax
             : throw new FormatException($"{text}: must be a number or FIRST-LAST");
     }
 
+    /// <summary>Like <see cref="ParseRanges"/>, for a <see cref="LeadingNumber"/>, which may be negative.</summary>
+    public HttpCondition? ParseIntegers(Func<long, long, HttpCondition> within) =>
+        ParseRanges(0, LeadingNumber.Max, (first, last) => within(Values is ["le" or "lt", _] ? long.MinValue : first, last));
+
     /// <summary>Reads networks. Host bits are accepted in files, which other programs write, but are a likely typo in a rule.</summary>
     public IEnumerable<IPNetwork> ParseNetworks()
     {
@@ -164,10 +169,19 @@ internal sealed class ConditionSyntax
         ? new FormatException($"{_origins[index].File}:{_origins[index].Line}: {value}: {rule}")
         : new FormatException($"{value}: {rule}");
 
-    private HttpCondition.Text? CreateComparison(HttpSubject subject, HttpMatch match, bool ignoreCase)
+    /// <param name="name">Replaces the <see cref="Argument"/>.</param>
+    private HttpCondition? CreateComparison(HttpSubject subject, HttpMatch match, bool ignoreCase, string? name = null)
     {
         if (Values.IsEmpty != (match == HttpMatch.Present))
             return null;
+        var test = new HttpCondition.Text(subject, name ?? Argument ?? "", match, Values, ignoreCase || IgnoresCase)
+        {
+            Converters = _converters,
+        };
+        if (match == HttpMatch.Integer)
+            return ParseIntegers((first, last) => test with { Values = [FormattableString.Invariant($"{first}"), $"{last}"] });
+        if (_match is null && !HasFile && subject != HttpSubject.Method && NumberComparison.IsComparison(Values))
+            return test with { Match = HttpMatch.Number };
         foreach (var value in match == HttpMatch.Regex ? Values : [])
         {
             try
@@ -180,8 +194,7 @@ internal sealed class ConditionSyntax
             }
         }
 
-        var values = match == HttpMatch.Address ? [.. ParseNetworks().Select(network => $"{network}")] : Values;
-        return new HttpCondition.Text(subject, Argument ?? "", match, values, ignoreCase || IgnoresCase) { Converters = _converters };
+        return match == HttpMatch.Address ? test with { Values = [.. ParseNetworks().Select(network => $"{network}")] } : test;
     }
 
     private List<string> ReadValues(Queue<string> words, Func<string, List<FileLine>> readFile)

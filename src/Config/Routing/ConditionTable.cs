@@ -10,8 +10,8 @@ using HaActors.Proxy.Rules;
 namespace HaActors.Config.Routing;
 
 /// <summary>
-/// The conditions of ACLs and rules. In their syntax descriptions, MATCH is one of beg, end, sub, dir, dom, ip, reg and found. RANGE is
-/// a number, FIRST-LAST, or a comparison (eq, ge, gt, le, lt) followed by a number. An underscore may replace any hyphen in a keyword.
+/// The conditions of ACLs and rules. In their syntax descriptions, MATCH is one of beg, end, sub, dir, dom, ip, int, reg and found. RANGE
+/// is a number, FIRST-LAST, or a comparison (eq, ge, gt, le, lt) followed by a number. An underscore may replace any hyphen in a keyword.
 /// </summary>
 internal static class ConditionTable
 {
@@ -210,6 +210,11 @@ internal static class ConditionTable
                 ? new HttpCondition.ServersBelow(backend, RuleTokenizer.ParseNumber(count, 1, 10_000))
                 : null),
         new(
+            "file-exists PATH",
+            "Tests whether a file or folder exists on this node; a change takes effect within two seconds.",
+            "file-exists /etc/haactors/maintenance",
+            ParseFileExists),
+        new(
             "stopping",
             "Tests whether this node is draining or stopping.",
             "stopping",
@@ -317,9 +322,9 @@ internal static class ConditionTable
 
     private static HttpCondition? ParseHostName(ConditionSyntax call)
     {
-        var test = call.ParseText(HttpSubject.Host, ignoreCase: true);
-        if (test is not { Match: HttpMatch.Exact })
-            return test;
+        var parsed = call.ParseText(HttpSubject.Host, ignoreCase: true);
+        if (parsed is not HttpCondition.Text { Match: HttpMatch.Exact } test)
+            return parsed;
         var names = test.Values.ToLookup(value => value.StartsWith("*.", StringComparison.Ordinal));
         ImmutableArray<string> domains = [.. names[true].Select(value => value[1..])];
         if (names[false].Concat(domains).FirstOrDefault(value => value.AsSpan().ContainsAny("*/,")) is { } invalid)
@@ -334,13 +339,18 @@ internal static class ConditionTable
             ? call.ParseRanges(0, 1_000_000, (first, last) => new HttpCondition.HeaderCount(name, splitsAtCommas, first, last))
             : null;
 
-    private static HttpCondition? ParseHeaderNumber(ConditionSyntax call)
+    private static HttpCondition? ParseHeaderNumber(ConditionSyntax call) => call.Argument is { } name && HttpNames.IsToken(name)
+        ? call.ParseIntegers((first, last) => new HttpCondition.HeaderNumber(name, first, last))
+        : null;
+
+    private static HttpCondition? ParseFileExists(ConditionSyntax call)
     {
-        if (call.Argument is not { } name || !HttpNames.IsToken(name))
+        var paths = call.Argument is null ? call.Values : call.Values.Add(call.Argument);
+        if (paths is not [var path] || call.HasFile || call.IgnoresCase)
             return null;
-        var includesNegative = call.Values is ["le" or "lt", _];
-        return call.ParseRanges(
-            0, LeadingNumber.Max, (first, last) => new HttpCondition.HeaderNumber(name, includesNegative ? long.MinValue : first, last));
+        return path.StartsWith('/') && !path.Contains("%[", StringComparison.Ordinal) && !path.Any(char.IsControl)
+            ? new HttpCondition.FileExists(path)
+            : throw new FormatException($"{path}: must be an absolute path without variables");
     }
 
     private static HttpCondition.Percent? ParsePercent(ConditionSyntax call)

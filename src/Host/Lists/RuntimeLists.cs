@@ -3,6 +3,7 @@ using HaActors.Net.Files;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Traffic;
+using HaActors.Proxy.Matching;
 using HaActors.Proxy.Protocol;
 using HaActors.Proxy.Rules;
 
@@ -167,6 +168,8 @@ internal sealed partial class RuntimeLists(
             throw new ListException("An entry cannot contain control characters.");
         foreach (var condition in list.Conditions)
             condition.Validate(list, entry);
+        if (list.Maps.Select(use => MapKeys.FindError(use.Match, entry.Key)).OfType<string>().FirstOrDefault() is { } error)
+            throw new ListException($"'{entry.Key}': {error.ReplaceLineEndings(" ").TrimEnd('.')}.");
     }
 
     private static void SendLive(ListCatalog catalog, Action<WorkerRequest.Command> sendToWorker)

@@ -14,6 +14,10 @@ internal sealed class ChangesSince013(ConfigResult read) : ReleaseChanges(read)
         new(Sites(site => site.Paths.SkipLast(1).Any(IsGuarded)
                 && site.Paths.Any(path => path.ServerGroup is not null || path.RunsScripts == true)),
             "a path's guard now also covers its name with an extension, such as /users.json. Exempt a server's public file of such a name"),
+        new(
+            Frontends(frontend => ConditionLeaves.Of(frontend).Any(ComparesNumbers))
+                .Concat(Backends(backend => ConditionLeaves.Of(backend).Any(ComparesNumbers))),
+            "a condition such as query(limit) gt 100 now compares numbers. To compare with those texts as before, add -m str"),
         new(Backends(backend => backend.Http.Cache is not null),
             "the cache now treats headers such as Remote-User and X-Tenant-Id as credentials. List harmless ones in cache.ignore-headers"),
         new(
@@ -37,6 +41,8 @@ internal sealed class ChangesSince013(ConfigResult read) : ReleaseChanges(read)
             [each.Folder.Subject],
             "more of .htaccess now applies, such as addresses, paths and turning PHP off. Review the files of these folders: "
                 + PrintableText.From(FolderCheck.Join(folders, max: 100)));
+
+    private static bool ComparesNumbers(HttpCondition test) => test is HttpCondition.Text { Match: HttpMatch.Number };
 
     private static bool IsGuarded(SitePath path) => path.HasRateLimit || (path.Guards & ~GuardKinds.Response) != GuardKinds.None;
 }

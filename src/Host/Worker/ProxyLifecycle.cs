@@ -43,6 +43,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         };
         OldLoad = new OldWorkerLoad(control, Workers, Rates);
         Placement = new PlacementState(Workers);
+        Flags = new FlagFileState(control, Workers);
         Listeners = new ListenerState(_options.Loops, inherited?.Listeners ?? [], logger);
         Lists = new RuntimeLists(request => Workers.Current?.Apply(request), SettingsFiles.ReadList, inherited?.Lists ?? []);
         Configuration = new ConfigurationState(Listeners, _broker.Grants, Lists);
@@ -73,6 +74,8 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
     public SavedRates Rates { get; } = new();
 
     public PlacementState Placement { get; }
+
+    public FlagFileState Flags { get; }
 
     public StandbyBroker Standby { get; }
 
@@ -186,6 +189,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         IsDisposed = true;
         DismissSuccessor();
         OldLoad.Dispose();
+        Flags.Dispose();
         Listeners.Dispose();
         Workers.Dispose();
         Quic.Dispose();
@@ -212,6 +216,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         Shared.Replay(worker);
         Log.Replay(worker);
         worker.Send(new WorkerRequest.SetStopping(IsStopping));
+        Flags.Replay(worker);
         Configuration.Replay(worker);
         if (Configuration.HasStickTables)
             Workers.CopyStickEntries(worker);

@@ -118,10 +118,12 @@ public sealed class WorkerProxy : IDataPlane, IListAccess
         Interlocked.Increment(ref _openSteps);
         try
         {
+            _proxy.Flags.Watch(_proxy.Configuration.Active, configuration);
             return Apply(configuration);
         }
         finally
         {
+            _proxy.Flags.Watch(_proxy.Configuration.Active);
             Interlocked.Increment(ref _openSteps);
         }
     });

@@ -46,6 +46,7 @@ public sealed record HttpRule(HttpCondition? When, HttpAction Action)
 [JsonDerivedType(typeof(Percent), nameof(Percent))]
 [JsonDerivedType(typeof(Source), nameof(Source))]
 [JsonDerivedType(typeof(ServersBelow), nameof(ServersBelow))]
+[JsonDerivedType(typeof(FileExists), nameof(FileExists))]
 [JsonDerivedType(typeof(Stopping), nameof(Stopping))]
 [JsonDerivedType(typeof(FirstBytes), nameof(FirstBytes))]
 [JsonDerivedType(typeof(Payload), nameof(Payload))]
@@ -124,6 +125,9 @@ public closed record HttpCondition
 
     /// <summary>Fewer than this many servers of a backend accept new sessions (HAProxy <c>nbsrv(BACKEND) lt N</c>).</summary>
     public sealed record ServersBelow(string Backend, int Count) : HttpCondition;
+
+    /// <summary>A file or folder exists on this node.</summary>
+    public sealed record FileExists(string Path) : HttpCondition;
 
     /// <summary>This node is draining or stopping (HAProxy <c>stopping</c>).</summary>
     public sealed record Stopping : HttpCondition;
@@ -249,6 +253,12 @@ public enum HttpMatch
 
     /// <summary>The text is an IP address in the network that the value names.</summary>
     Address,
+
+    /// <summary>The text starts with a decimal number. The values are operators such as <c>gt</c>, each followed by numbers.</summary>
+    Number,
+
+    /// <summary>The text, read as HAProxy reads an integer, lies between the two values.</summary>
+    Integer,
 }
 
 /// <summary>Persistence by a cookie that names the server (HAProxy <c>cookie</c>).</summary>

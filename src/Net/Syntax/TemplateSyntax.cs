@@ -19,6 +19,8 @@ public static class TemplateSyntax
         new("map(FILE[,DEFAULT])", "Looks up the value in a file of keys and values.", "%[host,map(/etc/haactors/sites.map,www)]"),
         new("map_beg(FILE[,DEFAULT])", "Like map, but the longest matching prefix wins.", "%[path,map_beg(/etc/haactors/sites.map)]"),
         new("map_end(FILE[,DEFAULT])", "Like map, but the first matching suffix wins.", "%[host,map_end(/etc/haactors/sites.map)]"),
+        new("map_reg(FILE[,DEFAULT])", "Like map, but the first matching expression wins.", "%[path,map_reg(/etc/haactors/sites.map)]"),
+        new("map_ip(FILE[,DEFAULT])", "Like map, but the smallest network with the address wins.", "%[src,map_ip(/etc/haactors/nets.map)]"),
         new("ip", "Yields a single address without its port or brackets.", "%[hdr(X-Forwarded-For),ip]"),
         new("ipv4", "Yields the IPv4 address that the value starts with.", "%[fhdr(X-Forwarded-For),ipv4]"),
         new("ipv6", "Yields the value if it is an IPv6 address.", "%[hdr(X-Real-IP),ipv6]"),

@@ -33,7 +33,7 @@ internal sealed class MapSlot
                 return original.Find(text, out _);
             if (map.Find(text, out var length) is not { } value || length <= longest)
                 continue;
-            if (original.Match != HttpMatch.Begin)
+            if (original.Match is not (HttpMatch.Begin or HttpMatch.Address))
                 return value;
             (best, longest) = (value, length);
         }
@@ -49,7 +49,7 @@ internal sealed class MapSlot
 
         Part Compile(MapPart part)
         {
-            var byMatch = new TextMap?[(int)HttpMatch.End + 1];
+            var byMatch = new TextMap?[(int)HttpMatch.Address + 1];
             foreach (var match in change.Matches)
                 byMatch[(int)match] = new TextMap(part.Entries, match);
             return new Part(part.Id, byMatch);

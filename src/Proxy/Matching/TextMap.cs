@@ -10,7 +10,7 @@ using HaActors.Net.Traffic;
 namespace HaActors.Proxy.Matching;
 
 /// <summary>
-/// A file with a key and its value on each line (HAProxy <c>map</c>, <c>map_beg</c>, <c>map_end</c>). A lookup allocates nothing.
+/// A file with a key and its value on each line (HAProxy <c>map</c> and its variants). A lookup allocates nothing.
 /// </summary>
 internal sealed class TextMap
 {
@@ -19,22 +19,34 @@ internal sealed class TextMap
 
     private readonly Dictionary<byte[], byte[]>.AlternateLookup<ReadOnlySpan<byte>> _exact;
     private readonly AffixTable? _affixes;
+    private readonly MapKeys? _keys;
     private readonly byte[][] _values = [];
 
-    /// <param name="match">Exact, Begin or End.</param>
+    /// <param name="match">Exact, Begin, End, Regex or Address.</param>
+    /// <exception cref="FormatException">A key is invalid.</exception>
     public TextMap(IEnumerable<MapEntry> lines, HttpMatch match)
-        : this(lines.SelectMany(line => Encode(line, isConverted: false)), match)
+        : this(lines.Select(line => (Validate(line, match, origin: null), false)), match)
     {
     }
 
     private TextMap(string file, HttpMatch match)
-        : this(ListFile.Read(file).SelectMany(line => Encode(MapEntry.Parse(line.Text), line.IsConverted)), match)
+        : this(
+            ListFile.Read(file).Select(line => (Validate(MapEntry.Parse(line.Text), match, (file, line.Number)), line.IsConverted)), match)
     {
     }
 
-    private TextMap(IEnumerable<(byte[] Key, byte[] Value)> entries, HttpMatch match)
+    private TextMap(IEnumerable<(MapEntry Entry, bool IsConverted)> lines, HttpMatch match)
     {
         Match = match;
+        if (match is HttpMatch.Regex or HttpMatch.Address)
+        {
+            var valid = lines.ToArray();
+            _keys = MapKeys.Create(match, valid.Select(line => line.Entry.Key));
+            _values = Array.ConvertAll(valid, line => EncodeValue(line.Entry, line.IsConverted));
+            return;
+        }
+
+        var entries = lines.SelectMany(line => Encode(line.Entry, line.IsConverted));
         if (match == HttpMatch.Exact)
         {
             _exact = new Dictionary<byte[], byte[]>(new ByteComparer()).GetAlternateLookup<ReadOnlySpan<byte>>();
@@ -50,16 +62,19 @@ internal sealed class TextMap
 
     public HttpMatch Match { get; }
 
-    /// <param name="match">Exact, Begin or End.</param>
-    /// <exception cref="FormatException">The file cannot be read.</exception>
+    /// <exception cref="FormatException">The file cannot be read, or a key is invalid.</exception>
     public static TextMap Load(string file, HttpMatch match) => FileSnapshot.FindIfRecorded(file) is { } content
         ? Shared.GetOrCreateValue(content).GetOrAdd(match, _ => new TextMap(file, match))
         : ListScope.Once((file, match), () => new TextMap(file, match));
 
-    /// <summary>Returns the value for a text, or null. As in HAProxy, the longest prefix wins, but the first suffix in the file.</summary>
+    /// <summary>
+    /// Returns the value for a text, or null. As in HAProxy, the longest prefix or network wins, but the first suffix or expression.
+    /// </summary>
     /// <param name="keyLength">The length of the key that has matched.</param>
     public byte[]? Find(ReadOnlySpan<byte> text, out int keyLength)
     {
+        if (_keys is not null)
+            return _keys.Find(text, out keyLength) is >= 0 and var position ? _values[position] : null;
         keyLength = text.Length;
         if (_affixes is null)
             return _exact.TryGetValue(text, out var value) ? value : null;
@@ -72,10 +87,19 @@ internal sealed class TextMap
         return _values[found];
     }
 
+    private static MapEntry Validate(MapEntry entry, HttpMatch match, (string File, int Line)? origin) =>
+        MapKeys.FindError(match, entry.Key) is { } error
+            ? throw new FormatException($"{(origin is var (file, line) ? $"{file}:{line}: " : "")}{entry.Key}: {error}")
+            : entry;
+
+    // A value is sent with the bytes of its file.
+    private static byte[] EncodeValue(MapEntry line, bool isConverted) =>
+        (isConverted ? Patterns.TryEncodeLatin1(line.Value) : null) ?? Encoding.UTF8.GetBytes(line.Value);
+
+    // The first of duplicate keys wins.
     private static IEnumerable<(byte[] Key, byte[] Value)> Encode(MapEntry line, bool isConverted)
     {
-        // A value is sent with the bytes of its file. The first of duplicate keys wins.
-        var value = (isConverted ? Patterns.TryEncodeLatin1(line.Value) : null) ?? Encoding.UTF8.GetBytes(line.Value);
+        var value = EncodeValue(line, isConverted);
         foreach (var key in Patterns.Encode(line.Key))
         {
             yield return (key, value);

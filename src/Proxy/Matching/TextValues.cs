@@ -13,12 +13,13 @@ internal sealed class TextValues
     // The vectorized search for one case-sensitive substring reads a text about this many times faster than the table does.
     private const int MinIndexedSubstrings = 48;
 
-    /// <param name="values">The literal values; unused for regular expressions and addresses.</param>
+    /// <param name="values">The literal values; unused for regular expressions, addresses and numbers.</param>
     public TextValues(HttpCondition.Text test, IEnumerable<byte[]> values)
     {
         Networks = test.Match == HttpMatch.Address ? new AddressRanges(test.Values.Select(value => IPNetwork.Parse(value))) : null;
         Expressions = test.Match == HttpMatch.Regex ? new PatternList(test.Values, test.IgnoreCase) : null;
-        Literals = test.Match is HttpMatch.Regex or HttpMatch.Address ? [] : [.. values];
+        Numbers = test.Match is HttpMatch.Number or HttpMatch.Integer ? new NumberComparison(test) : null;
+        Literals = test.Match is HttpMatch.Regex or HttpMatch.Address || Numbers is not null ? [] : [.. values];
         if (test.Match is HttpMatch.Directory or HttpMatch.Domain)
         {
             // As in HAProxy, delimiters at the ends of a value are ignored, and a value that has nothing else never matches.
@@ -54,6 +55,8 @@ internal sealed class TextValues
     public PatternList? Expressions { get; }
 
     public AddressRanges? Networks { get; }
+
+    public NumberComparison? Numbers { get; }
 
     public static ReadOnlySpan<byte> DelimitersOf(HttpMatch match) => match == HttpMatch.Domain ? "/?.:"u8 : "/?"u8;
 }

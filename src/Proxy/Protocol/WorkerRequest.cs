@@ -32,6 +32,7 @@ internal abstract record WorkerRequest<T> : WorkerRequest;
 [JsonDerivedType(typeof(ReplacePool), nameof(ReplacePool))]
 [JsonDerivedType(typeof(WatchServers), nameof(WatchServers))]
 [JsonDerivedType(typeof(SetStopping), nameof(SetStopping))]
+[JsonDerivedType(typeof(SetFlagFiles), nameof(SetFlagFiles))]
 [JsonDerivedType(typeof(SetDrainingAddresses), nameof(SetDrainingAddresses))]
 [JsonDerivedType(typeof(ChangeLists), nameof(ChangeLists))]
 [JsonDerivedType(typeof(RetainLists), nameof(RetainLists))]
@@ -98,6 +99,9 @@ internal abstract record WorkerRequest
     internal sealed record ReplacePool(ServerPool Pool) : Command;
 
     internal sealed record SetStopping(bool IsStopping) : Command;
+
+    /// <summary>The files of <c>file-exists</c> that exist.</summary>
+    internal sealed record SetFlagFiles(ImmutableArray<string> Existing) : Command;
 
     internal sealed record SetDrainingAddresses(ImmutableArray<IPAddress> Addresses) : Command;
 

@@ -31,6 +31,7 @@ internal abstract class CompiledCondition
         HttpCondition.Rate rate => new RateCondition(environment.Rates.GetRates(rate.Table, rate.Period), rate.Above),
         HttpCondition.TrackedRate rate => new TrackedRateCondition(rate),
         HttpCondition.Connections open => new ConnectionCountCondition(environment.Rates.GetConnectionCounts(open.Table), open.Above),
+        HttpCondition.FileExists file => new FileCondition(FlagFile.Of(file.Path)),
         HttpCondition.Stopping => new NodeStoppingCondition(environment),
         HttpCondition.FirstBytes first => new FirstBytesCondition(first.IsClientHello),
         HttpCondition.Payload payload => new PayloadCondition(payload),
@@ -213,6 +214,11 @@ internal abstract class CompiledCondition
     private sealed class ServerCountCondition(IRuleBackend backend, int below) : CompiledCondition
     {
         public override bool Evaluate(in MessageView message) => backend.ServerCount < below;
+    }
+
+    private sealed class FileCondition(FlagFile file) : CompiledCondition
+    {
+        public override bool Evaluate(in MessageView message) => file.Exists;
     }
 
     private sealed class NodeStoppingCondition(RuleEnvironment environment) : CompiledCondition

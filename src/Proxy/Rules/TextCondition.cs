@@ -203,7 +203,8 @@ internal sealed partial class TextCondition : CompiledCondition
     {
         while (QueryString.TryFindNext(ref query, _name, out var value))
         {
-            if (_asWritten.Matches(value))
+            // Before it is decoded, 1%30%30 would count as 1.
+            if ((_hasConverters || !_asWritten.ComparesNumbers) && _asWritten.Matches(value))
                 return true;
             // Pass the value to the converters as the client sent it. If they received the normalized value, url_dec would decode it a
             // second time.

@@ -54,7 +54,7 @@ internal sealed class TextConverter
             ("ipv4", []) => CreateAddressReader(AddressForm.IPv4),
             ("ipv6", []) => CreateAddressReader(AddressForm.IPv6),
             ("iif", [var yes, var no]) => new TextConverter(name, 0, yes, no),
-            ("map" or "map_str" or "map_beg" or "map_end", [var file, .. var fallback]) when fallback.Length < 2 =>
+            ("map" or "map_str" or "map_beg" or "map_end" or "map_reg" or "map_ip", [var file, .. { Length: < 2 } fallback]) =>
                 new TextConverter(new MapUse(file, MatchOfMap(name)), fallback is [var text] ? text : ""),
             ("regsub", [var regex, var with, .. var flags]) when flags is [] or ["" or "g" or "i" or "gi" or "ig"] =>
                 new TextConverter(name, 0, "", "", new TextSubstitution(regex, with, string.Concat(flags))),
@@ -172,6 +172,8 @@ internal sealed class TextConverter
     {
         "map_beg" => HttpMatch.Begin,
         "map_end" => HttpMatch.End,
+        "map_reg" => HttpMatch.Regex,
+        "map_ip" => HttpMatch.Address,
         _ => HttpMatch.Exact,
     };
 

@@ -39,6 +39,8 @@ internal sealed class TextMatcher
     /// <summary>Set if these networks replace the values.</summary>
     public NetworkSet? Networks { private get; init; }
 
+    public bool ComparesNumbers => _values.Numbers is not null;
+
     public bool Matches(ReadOnlySpan<byte> text)
     {
         if (_converters.Length > 0)
@@ -63,6 +65,8 @@ internal sealed class TextMatcher
             return true;
         if (_values.Networks is { } networks)
             return MatchesAddress(text.Trim(" \t"u8), networks);
+        if (_values.Numbers is { } numbers)
+            return numbers.Matches(text);
         if (_values.Expressions is { } expressions)
             return expressions.Matches(text);
         if (_values.Affixes is { } affixes)

@@ -8,6 +8,7 @@ using HaActors.Net.Traffic;
 using HaActors.Proxy.Broker;
 using HaActors.Proxy.Listening;
 using HaActors.Proxy.Log;
+using HaActors.Proxy.Matching;
 using HaActors.Proxy.Protocol;
 using HaActors.Proxy.Supervision;
 using Microsoft.Win32.SafeHandles;
@@ -135,6 +136,9 @@ internal sealed class RequestHandler : IDisposable
                 break;
             case SetStopping stopping:
                 _plane.SetStopping(stopping.IsStopping);
+                break;
+            case SetFlagFiles flags:
+                FlagFile.SetExisting(flags.Existing);
                 break;
             case CloseIdleStreams:
                 _plane.CloseIdleStreams();

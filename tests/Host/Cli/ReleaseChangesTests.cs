@@ -57,6 +57,17 @@ public sealed class ReleaseChangesTests
             Assert.Contains($"0.13: {subject}: a rule", line);
     }
 
+    [Theory]
+    [InlineData("query(limit) gt 100", true)]
+    [InlineData("query(limit) -m str gt 100", false)]
+    [InlineData("hdr-val(Content-Length) gt 100", false)]
+    public void Condition_that_now_compares_numbers_is_named(string condition, bool isNamed)
+    {
+        var output = Check($"{Plain}ha.frontends.db {{ mode = http, rules = [\"deny if {{ {condition} }}\"] }}", "--since", "0.13");
+
+        Assert.Equal(isNamed, output.Contains("frontend db: a condition such as query(limit) gt 100"));
+    }
+
     private static string Check(string text, params string[] options)
     {
         using var files = new TempFiles();

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Config.Routing;
 using HaActors.Config.Values;
+using HaActors.Proxy.Matching;
 
 namespace HaActors.Import.Haproxy.Acls;
 
@@ -310,7 +311,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             case "hdr_cnt" or "fhdr_cnt" when isNumber && fetch.Arguments.Length == 1:
                 return TranslateNumber($"{fetch.Name.Replace('_', '-')}({fetch[0]})", 0, ushort.MaxValue, values, test);
             case "hdr_val" when isNumber && fetch.Arguments.Length == 1:
-                return HeaderNumberImport.TryTranslate(fetch[0], values) is { } numbers ? test(numbers) : null;
+                return HeaderNumberImport.TryTranslate($"hdr-val({fetch[0]})", values) is { } numbers ? test(numbers) : null;
 
             // In mode tcp, SNI and ALPN come from the ClientHello. A large ClientHello cannot be inspected, so access-control conditions
             // must not rely on these values.
@@ -353,6 +354,8 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
                             new AclLine(
                                 match == "beg" ? "path-beg" : "path", pattern.IgnoresCase, [pattern.Text[pattern.Text.IndexOf('/')..]]),
                         ]))));
+            case var _ when match == "int":
+                return facts.Lists.TryCompareIntegers(sample, values, facts) is { } integers ? test(integers) : null;
             // These need a converter that reads the address.
             case var _ when match == "ip" || fetch.Name == "hdr_ip":
                 var inline = new AclPatterns(match, patterns, []);

@@ -3,6 +3,9 @@ namespace HaActors.Import.Haproxy.Acls;
 /// <summary>Where HAProxy's converters differ from those of a node.</summary>
 internal static class ConverterImport
 {
+    /// <summary>Precedes <c>map_ip</c>. HAProxy finds nothing for a text that is not an address, not even the map's default.</summary>
+    public static SampleCall ToAddress { get; } = new("ipmask", ["32", "128"]);
+
     /// <summary>True if the converter has no result for some values. HAProxy then skips the later ones.</summary>
     public static bool MayFindNothing(SampleCall converter) => converter.Name is "ip" or "ipmask" or "bool" or "word"
         || (converter.Name == "field" && converter[0] is not ("1" or "-1")) || (ListImport.IsMap(converter) && converter[1].Length == 0);
@@ -16,6 +19,8 @@ internal static class ConverterImport
     {
         if (converter.Name == "word" && !HasEmptyWords(version))
             return [converter, new SampleCall("if_found", [])];
+        if (converter.Name == "map_ip" && !(sample with { Converters = sample.Converters[..i] }).IsAddress)
+            return [ToAddress, converter];
         var readsText = converter.Name == "iif" && (i > 0 || sample.Fetch.Name != "ssl_fc");
         return readsText ? [new SampleCall("bool", []), converter] : new[] { converter };
     });

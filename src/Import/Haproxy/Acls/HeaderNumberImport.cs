@@ -4,12 +4,12 @@ using HaActors.Proxy.Matching;
 
 namespace HaActors.Import.Haproxy.Acls;
 
-/// <summary>Translates comparisons of <c>hdr_val</c> (HAProxy manual, section 7.1.2).</summary>
+/// <summary>Translates comparisons of <c>hdr_val</c>, and of texts with <c>-m int</c> (HAProxy manual, section 7.1.2).</summary>
 internal static class HeaderNumberImport
 {
     /// <summary>Returns one line for each pattern; null if one is negative or too large.</summary>
     /// <param name="words">Numbers and ranges. An operator applies to all numbers after it.</param>
-    public static ImmutableArray<AclLine>? TryTranslate(string header, ImmutableArray<string> words)
+    public static ImmutableArray<AclLine>? TryTranslate(string criterion, ImmutableArray<string> words)
     {
         List<AclLine> lines = [];
         var operation = "eq";
@@ -18,7 +18,7 @@ internal static class HeaderNumberImport
             if (word is "eq" or "ge" or "gt" or "le" or "lt")
                 operation = word;
             else if (TranslatePattern(operation, word) is { } values)
-                lines.Add(new AclLine($"hdr-val({header})", false, values));
+                lines.Add(new AclLine(criterion, false, values));
             else
                 return null;
         }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Config.Routing;
+using HaActors.Proxy.Matching;
 
 namespace HaActors.Import.Haproxy.Acls;
 
@@ -7,6 +8,8 @@ namespace HaActors.Import.Haproxy.Acls;
 /// <param name="Criterion">For example <c>path-beg</c> or <c>hdr(host)</c>.</param>
 internal sealed record AclLine(string Criterion, bool IgnoreCase, ImmutableArray<string> Values)
 {
+    private static readonly string[] NoWords = [];
+
     private static readonly string[] MatchSuffixes = ["-beg", "-end", "-sub", "-reg", "-dir", "-dom"];
 
     /// <summary>The match method; empty for an exact match.</summary>
@@ -25,8 +28,12 @@ internal sealed record AclLine(string Criterion, bool IgnoreCase, ImmutableArray
     /// <summary>True if the line makes a frontend in mode tcp wait for the client's first data.</summary>
     public bool WaitsForData => ReadsContent || Subject.Split(',')[0] is "sni" or "alpn" or "ssl-hello" or "req-content";
 
-    public override string ToString() =>
-        string.Join(' ', [Criterion, .. IgnoreCase ? ["-i"] : ImmutableArray<string>.Empty, .. Values.Select(RuleText.Quote)]);
+    // HAProxy compares a text with the words "gt" and "100", where a node would compare numbers.
+    private bool NeedsTextMatch => MatchSuffix.Length == 0 && NumberComparison.IsComparison(Values)
+        && Criterion.Split('(', ',')[0].Split('-', '.')[^1] is not ("val" or "int" or "rate" or "conns" or "method");
+
+    public override string ToString() => string.Join(
+        ' ', [Criterion, .. IgnoreCase ? ["-i"] : NoWords, .. NeedsTextMatch ? ["-m", "str"] : NoWords, .. Values.Select(RuleText.Quote)]);
 
     /// <summary>
     /// True if no request can match both lines. Headers other than Host may repeat, so tests on them never exclude each other.

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using HaActors.Config.Routing;
-using HaActors.Config.Values;
 using HaActors.Net.Files;
 using HaActors.Proxy.Matching;
 
@@ -12,7 +11,7 @@ internal sealed class ListImport(ImportWarnings warnings)
 {
     private const int MaxShownEntries = 5;
 
-    private static readonly string[] Methods = ["str", "beg", "end", "sub", "reg", "dir", "dom", "ip", "found"];
+    private static readonly string[] Methods = ["str", "beg", "end", "sub", "reg", "dir", "dom", "ip", "int", "found"];
 
     private readonly HashSet<string> _inspected = [];
 
@@ -35,7 +34,7 @@ internal sealed class ListImport(ImportWarnings warnings)
         // HAProxy reads a text as a number, which is true unless it is 0.
         if (patterns is { Match: "bool", IsEmpty: true } && sample is { Fetch.Name: "str", Converters: [.., var last] } && IsMap(last))
             (match, patterns) = ("reg", new AclPatterns("reg", [new AclPattern("^[-+]?0*[1-9]", IgnoresCase: false)], []));
-        if (TryFormatCriterion(sample, match, facts) is not { } criterion)
+        if ((match == "int" && sample.Fetch.Name != "dst_port") || TryFormatCriterion(sample, match, facts) is not { } criterion)
             return null;
 
         var isText = match is not ("ip" or "int");
@@ -47,6 +46,14 @@ internal sealed class ListImport(ImportWarnings warnings)
         reason = lines.Select(line => _errors.GetOrAdd($"{line}", FindError)).FirstOrDefault(error => error is not null);
         return reason is null && lines.Count > 0 ? [.. lines] : null;
     }
+
+    /// <summary>Translates <c>-m int</c> for a sample that is a text. Returns null if a node cannot evaluate the test.</summary>
+    public ImmutableArray<AclLine>? TryCompareIntegers(Sample sample, ImmutableArray<string> patterns, FrontendFacts facts) =>
+        TryFormatCriterion(sample, "int", facts) is { } criterion && !sample.IsAddress
+        && HeaderNumberImport.TryTranslate(criterion, patterns) is { } lines
+        && lines.All(line => _errors.GetOrAdd($"{line}", FindError) is null)
+            ? lines
+            : null;
 
     /// <summary>Returns the patterns of a test, including the present entries of its files.</summary>
     public ImmutableArray<AclPattern> Copy(AclPatterns patterns) =>

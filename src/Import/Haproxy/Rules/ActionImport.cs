@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using HaActors.Config.Values;
 using HaActors.Import.Haproxy.Acls;
+using HaActors.Proxy.Matching;
 
 namespace HaActors.Import.Haproxy.Rules;
 

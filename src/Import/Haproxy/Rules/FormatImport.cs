@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.RegularExpressions;
-using HaActors.Config.Values;
 using HaActors.Import.Haproxy.Acls;
 using HaActors.Import.Haproxy.Syntax;
+using HaActors.Proxy.Matching;
 using HaActors.Proxy.Rules;
 
 namespace HaActors.Import.Haproxy.Rules;
@@ -129,7 +129,7 @@ internal sealed partial class FormatImport(HaproxySection section, FrontendFacts
     }
 
     private static bool FillsEmptyValue(SampleCall converter) =>
-        converter.Name == "iif" || (ListImport.IsMap(converter) && converter[1].Length > 0);
+        converter.Name is "iif" or "map_reg" || (ListImport.IsMap(converter) && converter[1].Length > 0);
 
     /// <summary>Like <see cref="TranslateSample"/>, but does not set <see cref="Fault"/>.</summary>
     public string? TryTranslateSample(string expression)

@@ -91,14 +91,19 @@ internal sealed class HttpFrontendRuleImport(
     {
         var defaultBackend = ReadDefaultBackend(section);
         var criteria = new AclCriterionImport(facts, "", isResponse: false);
-        var choices = new UseBackendImport(section, acls, criteria, backends, defaultBackend, warnings);
-        foreach (var (line, backend, when) in choices.ReadAll())
+        var choices = new UseBackendImport(section, acls, criteria, backends, defaultBackend, warnings)
         {
+            ComputedNames = new ComputedNameImport(section, facts, backends),
+        };
+        foreach (var choice in choices.ReadAll())
+        {
+            var (line, backend, when) = choice;
             // Without a default backend, the remaining requests get 503 anyway.
             if (backend.Length == 0 && defaultBackend is null && when == Formula.True)
                 break;
             _chosen.Add((backend, when));
-            _useBackendRules.Add(new ImportedRule($"use-backend {facts.BackendName(backend) ?? facts.ClosedBackend()}", when, line));
+            var name = choice.IsComputed ? RuleText.Quote(backend) : facts.BackendName(backend) ?? facts.ClosedBackend();
+            _useBackendRules.Add(new ImportedRule($"use-backend {name}", when, line));
             if (when == Formula.True)
                 break;
         }

@@ -36,7 +36,9 @@ internal static class RedirectActionImport
                     path = words.Contains("drop-query") ? "%[path,regsub(/?$,/)]" : "%[uri,regsub(/?$,/)]";
                     changesUri = true;
                     break;
-                case "ignore-empty" or "keep-query":
+                case "keep-query":
+                    break;
+                case "ignore-empty":
                     loss = $"{words[i]} is not imported. Adjust the target of the redirect.";
                     break;
                 default:
@@ -46,6 +48,7 @@ internal static class RedirectActionImport
 
         if (to is null)
             return null;
+        string[] options = kind == "location" && words.Contains("keep-query") ? ["keep-query"] : [];
         // In HAProxy, a prefix of "/" alone keeps the request's path.
         if (kind == "prefix")
             (kind, to) = changesUri ? ("location", $"{(to == "/" ? "" : to)}{path}") : ("prefix", to == "/" ? "" : to);
@@ -53,7 +56,7 @@ internal static class RedirectActionImport
             return null;
         if (kind == "scheme" && changesUri)
             (kind, to) = ("location", $"{to}://%[host]{path}");
-        ImmutableArray<string> rule = ["redirect", kind, to, .. code == "302" ? [] : new[] { "code", code }];
+        ImmutableArray<string> rule = ["redirect", kind, to, .. code == "302" ? [] : new[] { "code", code }, .. options];
         return new ImportedAction(ActionKind.Answer, string.Join(' ', rule.Select(RuleText.Quote))) { LossWarning = loss };
     }
 }

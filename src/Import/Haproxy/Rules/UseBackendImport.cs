@@ -6,10 +6,15 @@ namespace HaActors.Import.Haproxy.Rules;
 
 /// <summary>A backend and the condition under which requests go to it.</summary>
 /// <param name="Backend">The name in the HAProxy file; empty if the traffic must reach no server.</param>
-internal sealed record BackendChoice(Statement Line, string Backend, Formula When);
+internal sealed record BackendChoice(Statement Line, string Backend, Formula When)
+{
+    /// <summary>True if <see cref="Backend"/> is a node's text with variables.</summary>
+    public bool IsComputed { get; init; }
+}
 
 /// <summary>
-/// Imports <c>use_backend</c>. A line that derives the name from the request is expanded into one choice for each matching backend.
+/// Imports <c>use_backend</c>. A line that derives the name from the request keeps that form if a node selects the same backends with it.
+/// Otherwise it is expanded into one choice for each matching backend.
 /// </summary>
 /// <param name="backends">The backends in the file, by name.</param>
 internal sealed partial class UseBackendImport(
@@ -23,11 +28,14 @@ internal sealed partial class UseBackendImport(
     // A route that reads its map has one condition for each backend, and each condition holds the whole map.
     private const int MaxBackendsOfMap = 64;
 
+    /// <summary>Null in mode tcp, where the usual name comes from SNI, which is not a variable.</summary>
+    public ComputedNameImport? ComputedNames { get; init; }
+
     /// <summary>Returns the backend choices of all lines. Their conditions have no unknown parts.</summary>
     public List<BackendChoice> ReadAll()
     {
         var choices = frontend.LinesOf("use_backend").SelectMany(Read).ToList();
-        if (defaultBackend is null && !choices.Exists(choice => backends.ContainsKey(choice.Backend)))
+        if (defaultBackend is null && !choices.Exists(choice => choice.IsComputed || backends.ContainsKey(choice.Backend)))
         {
             foreach (var line in frontend.LinesOf("use_backend"))
                 warnings.AddClosure(line, new Closure($"{frontend.Title} has no route left", IsTotal: true) { Section = frontend.Head });
@@ -40,6 +48,12 @@ internal sealed partial class UseBackendImport(
     {
         foreach (var choice in Expand(line.Consume()))
         {
+            if (choice.IsComputed)
+            {
+                yield return choice;
+                continue;
+            }
+
             if (!backends.TryGetValue(choice.Backend, out var backend) && (choice.Backend.Length > 0 || !line[1].Contains('%')))
                 Close(line, choice.When, BlockerCause.MissingSection, $"backend {choice.Backend} is not defined, so this route is closed.");
             if (choice.When.Approximate(widen: false) is var certain && certain != Formula.False)
@@ -82,6 +96,8 @@ internal sealed partial class UseBackendImport(
         if (when == Formula.False)
             return [];
         var name = string.Join(' ', words);
+        if (name.Contains('%') && when.IsExact && ComputedNames?.TryTranslate(name, line) is { } computed)
+            return [new BackendChoice(line, computed, when) { IsComputed = true }];
         return name.Contains('%') ? ExpandDynamicName(line, name, when) : [new BackendChoice(line, name, when)];
     }
 
@@ -119,6 +135,8 @@ internal sealed partial class UseBackendImport(
         Statement line, Sample sample, SampleCall map, Func<string, string> name, Formula when, BackendChoice[] rest)
     {
         var fallback = map[1].Length > 0 && backends.ContainsKey(name(map[1])) ? [new BackendChoice(line, name(map[1]), when)] : rest;
+        if (map.Name == "map_ip" && !sample.IsAddress)
+            sample = sample with { Converters = sample.Converters.Add(ConverterImport.ToAddress) };
         // A client without the certificate or header has no value to look up, and must not get the map's default.
         var mayFail = sample.Converters.Any(ConverterImport.MayFindNothing);
         if ((mayFail || sample.Fetch.Name == "ssl_c_s_dn" || FormatImport.MayBeMissing(sample.Fetch)) && fallback != rest)

@@ -1,5 +1,6 @@
 using HaActors.Config.Values;
 using HaActors.Import.Haproxy.Acls;
+using HaActors.Proxy.Matching;
 
 namespace HaActors.Import.Haproxy.Sections;
 

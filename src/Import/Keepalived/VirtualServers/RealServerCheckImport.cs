@@ -1,4 +1,4 @@
-using HaActors.Config.Values;
+using HaActors.Proxy.Matching;
 
 namespace HaActors.Import.Keepalived.VirtualServers;
 

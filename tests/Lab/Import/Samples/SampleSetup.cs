@@ -26,6 +26,7 @@ internal sealed record SampleSetup(int Number, string Carrier, string[] Lines, b
     [
         "lower", "upper", "url_dec", "url_dec(1)", "field(1,:)", "field(2,.)", "field(-1,/)", "word(2,.)", "host_only", "regsub(^a,b)",
         "regsub([0-9]+,n,g)", "ipmask(24)", "ipmask(24,48)", "iif(one,two)", "map(MAP)", "map(MAP,two)", "map_beg(MAP)", "map_end(MAP,two)",
+        "map_reg(EXPRESSIONS)", "map_reg(EXPRESSIONS,two)", "map_ip(NETWORKS)", "map_ip(NETWORKS,two)",
     ];
 
     // Each method with its patterns.
@@ -33,7 +34,7 @@ internal sealed record SampleSetup(int Number, string Carrier, string[] Lines, b
     [
         "str abc /abc 192.0.2.7 one two", "str a.test/abc abc/", "beg ab /ab k=ab 192", "end bc .7", "sub b. 0.2 BC", "dir abc", "dom abc",
         "reg ^/?a.c$", "reg [0-9]$", "len 3", "len 0", "len 10:", "found", "bool", "int 7", "int gt 1", "int 0:1", "int le 0",
-        "ip 192.0.2.0/24 2001:db8::/32", "ip 192.0.2.7 2001:db8::7", "ip 192.0.2.0 127.0.0.0",
+        "ip 192.0.2.0/24 2001:db8::/32", "ip 192.0.2.7 2001:db8::7", "ip 192.0.2.0 127.0.0.0", "str gt 1",
     ];
 
     private static readonly string[] TableTypes = ["ip", "ipv6", "string", "string len 64", "binary len 64", "integer"];
@@ -48,7 +49,9 @@ internal sealed record SampleSetup(int Number, string Carrier, string[] Lines, b
         var (carrier, fetches) = Pick(Fetches);
         var converters = random.GetItems(Converters, Pick([0, 0, 0, 1, 1, 2]));
         var map = write("keys.map", "abc one\n/abc one\n192.0.2.7 one\nab two\n7 two\n");
-        var sample = string.Join(',', [Pick(fetches), .. converters]).Replace("MAP", map);
+        var sample = string.Join(',', [Pick(fetches), .. converters]).Replace("MAP", map)
+            .Replace("EXPRESSIONS", write("expressions.map", "^/?a.c$ one\n[[:digit:]]$ two\nb one\n^$ one\n"))
+            .Replace("NETWORKS", write("networks.map", "192.0.2.0/24 two\n192.0.2.7 one\n2001:db8::/32 one\n127.0.0.0/255.0.0.0 one\n"));
         var table = $"stick-table type {Pick(TableTypes)} size 1k expire 1h";
         var track = $"http-request track-sc0 {sample}";
         var limit = "http-request deny deny_status 429 if { sc_http_req_rate(0) gt 1 }";

@@ -1,12 +1,12 @@
 using System.Text.RegularExpressions;
 
-namespace HaActors.Config.Values;
+namespace HaActors.Proxy.Matching;
 
 /// <summary>
 /// Expands classes such as <c>[[:digit:]]</c> in PCRE patterns. .NET accepts this syntax but interprets it as a different set of
 /// characters.
 /// </summary>
-internal static partial class PosixClasses
+public static partial class PosixClasses
 {
     private static readonly Dictionary<string, string> Ranges = new()
     {
