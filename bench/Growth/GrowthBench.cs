@@ -13,6 +13,7 @@ internal static class GrowthBench
         ("connections", ConnectionGrowth.Measure),
         ("rules", RuleGrowth.Measure),
         ("lists", ListGrowth.Measure),
+        ("downloads", DownloadGrowth.Measure),
         ("certificates", CertificateGrowth.Measure),
         ("servers", ServerGrowth.Measure),
         ("nodes", ClusterGrowth.Measure),

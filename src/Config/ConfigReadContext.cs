@@ -35,6 +35,9 @@ internal sealed class ConfigReadContext
     /// <summary>The result of <see cref="CountEntries"/> for each file of <see cref="RecordFile"/>.</summary>
     public Dictionary<string, int> EntryCounts { get; } = [];
 
+    /// <summary>The downloaded lists of <see cref="RecordFile"/>, each with the path of the first key that names it.</summary>
+    public OrderedDictionary<string, string> Downloads { get; } = [];
+
     /// <summary>True if the configuration is meant for another machine, so that a file which is not available here is no error.</summary>
     public bool IsOffline { get; init; }
 
@@ -108,6 +111,12 @@ internal sealed class ConfigReadContext
     /// <param name="path">As for <see cref="RecordFingerprint"/>.</param>
     public void RecordFile(string path, string file)
     {
+        if (ListSource.IsDownload(file))
+        {
+            Downloads.TryAdd(file, path);
+            return;
+        }
+
         try
         {
             var content = ListSource.Of(file).ReadBytes();
@@ -152,7 +161,8 @@ internal sealed class ConfigReadContext
         try
         {
             var content = read(file.Text);
-            _files.Add((file.Path, file.Text));
+            if (!ListSource.IsDownload(file.Text))
+                _files.Add((file.Path, file.Text));
             return content;
         }
         catch (InputFileException error)
@@ -167,7 +177,7 @@ internal sealed class ConfigReadContext
     {
         try
         {
-            if (IsOffline)
+            if (IsOffline && !ListSource.IsDownload(file))
                 InputFile.ReadBytes(file, maxBytes: 0);
             return false;
         }

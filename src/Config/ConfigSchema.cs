@@ -48,6 +48,8 @@ internal static class ConfigSchema
     public static readonly EntryKind UserLists =
         new("userlists", "ha") { DefiningKeys = ["users", "file"], PublicKeys = ["file"], AllowsDuplicates = true };
 
+    public static readonly EntryKind Lists = new("lists", "ha") { DefaultsKey = "list-defaults", DefiningKeys = ["url"] };
+
     public static readonly EntryKind ApiTokens =
         new("tokens", "ha.admin.http") { PublicKeys = ["level", "sites", "services"], AllowsDuplicates = true };
 
@@ -57,7 +59,7 @@ internal static class ConfigSchema
     public static readonly EntryKind[] Entries =
     [
         Vips, Tracks, Providers, Sites, Paths, Routes, Services, Frontends, Limits, AcmeCertificates, ClientAuth, Backends, Servers,
-        UserLists, ApiTokens, AlertTargets,
+        UserLists, Lists, ApiTokens, AlertTargets,
     ];
 
     /// <summary>The blocks that describe one machine. They are local, and never part of a revision.</summary>
@@ -85,7 +87,7 @@ internal static class ConfigSchema
 
     /// <summary>True if the key decides which clients or requests are admitted.</summary>
     public static bool ControlsAccess(string[] path) => path is not ["ha", "vips", ..]
-        && (path is ["ha", "clients" or "userlists", ..] or [.., "acls", _] or [.., "limits", _, _] or [.., "connection-rules"]
+        && (path is ["ha", "clients" or "userlists" or "lists", ..] or [.., "acls", _] or [.., "limits", _, _] or [.., "connection-rules"]
             || SiteKeys.Find(path[^1])?.Has(KeyTraits.Access) == true);
 
     /// <summary>Returns the kind of the entry that has exactly this path, or null.</summary>
@@ -105,6 +107,7 @@ internal static class ConfigSchema
         ["ha", "sites", _, .., var key] =>
             TypeOf(key) is KeyType.List or KeyType.Set && ReferenceConf.Tree.Find(["ha", "site-defaults", key]) is null,
         ["ha", "alerts", "targets", _, "mail" or "program" or "sites"] => true,
+        ["ha", "lists", _, "select" or "headers"] => true,
         ["ha", "vips", _, "routes" or "rules"] => true,
         ["ha", "services", _, "to" or "backup" or "listen" or "certificate"] => true,
         _ => false,

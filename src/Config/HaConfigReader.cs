@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using HaActors.Config.Checks;
+using HaActors.Config.Lists;
 using HaActors.Config.Mailboxes;
 using HaActors.Config.Nodes;
 using HaActors.Config.Routing;
@@ -331,6 +332,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         ha.Find("site-defaults");
         ha.Find("services");
         ha.Find("service-defaults");
+        var downloads = new ListDownloadReader(ha);
         ha.RejectUnknownKeys();
 
         ImmutableArray<string> variableWarnings = [.. LiteralVariables.FindWarnings(asWritten)];
@@ -353,6 +355,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             RouteRuleCheck.Run(services, root, reading);
         if (sites.Count > 0 && reading.Errors.IsEmpty)
             new UnreachableRules(services, root, reading).Report();
+        services = services with { Downloads = downloads.Bind() };
         ImmutableArray<WrittenValue> written =
             [.. WrittenValue.FromTree(asWritten), .. reading.FileFingerprints.DistinctBy(content => content.Path)];
         settings = settings with

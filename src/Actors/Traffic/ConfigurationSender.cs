@@ -35,7 +35,8 @@ internal sealed class ConfigurationSender(IDataPlane plane)
         lock (_order)
         {
             _pools = _pools.RemoveRange(_pools.Keys.Except(settings.Backends.Select(backend => backend.Name)));
-            applying = plane.ApplyAsync(new ProxyConfiguration(settings.Frontends, _pools, settings.Clients) { Closed = closed });
+            applying = plane.ApplyAsync(
+                new ProxyConfiguration(settings.Frontends, _pools, settings.Clients) { Closed = closed, Downloads = settings.Downloads });
         }
 
         try

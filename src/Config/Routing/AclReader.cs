@@ -62,6 +62,7 @@ internal sealed partial class AclReader
             {
                 reading.RecordList(line.Path, map.Groups[1].Value);
                 MapLines.Validate(reading, line.Path, map.Groups[1].Value);
+                DownloadedConditions.RegisterMap(map.Groups[1].Value, call: $"{map.Value})");
             }
 
             return parse(file => reading.RecordList(line.Path, file));

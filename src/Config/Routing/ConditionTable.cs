@@ -236,6 +236,8 @@ internal static class ConditionTable
             throw new FormatException("the condition is empty; write one such as: path-beg /api/");
         if (words[0].StartsWith(FirstRequestPrefix, StringComparison.Ordinal))
             return ParseFirstRequest([words[0][FirstRequestPrefix.Length..], .. words[1..]], onFile);
+        if (DownloadedConditions.TryParse(words, onFile) is { } downloaded)
+            return downloaded;
         var condition = words.Contains("-f") ? ListScope.Once(string.Join('\0', words), () => ParseNew(words)) : ParseNew(words);
         foreach (var file in condition.Origin?.Files ?? [])
             onFile(file);

@@ -35,6 +35,10 @@ internal static class MapLines
         });
     }
 
+    /// <summary>Returns null unless <see cref="Validate"/> would refuse the map.</summary>
+    public static string? DescribeFault(string file) =>
+        FindFault(file) is { IsCertain: true } fault ? $"line {fault.Line} {fault.Reason}" : null;
+
     private static Fault? FindFault(string file)
     {
         try

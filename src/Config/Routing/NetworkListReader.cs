@@ -22,16 +22,20 @@ internal static class NetworkListReader
 
     public static ClientLists Read(Section section)
     {
-        var lists = new ClientLists(ReadList(section, "allowed").Join(), ReadList(section, "banned").Join())
+        var (allowed, banned, trusted) = (ReadList(section, "allowed"), ReadList(section, "banned"), ReadList(section, "trusted-proxies"));
+        var lists = new ClientLists(allowed.Join(), banned.Join())
         {
-            TrustedProxies = ReadList(section, "trusted-proxies").Join(),
+            TrustedProxies = trusted.Join(),
+            AllowedDownloads = allowed.Downloads,
+            BannedDownloads = banned.Downloads,
+            TrustedDownloads = trusted.Downloads,
         };
         section.RejectUnknownKeys();
         return lists;
     }
 
     /// <summary>Reads a frontend's <c>accept-proxy-from</c>. A default applies only to the frontends with <c>accept-proxy</c>.</summary>
-    public static ImmutableArray<IPNetwork>? ReadProxySenders(Section frontend)
+    public static NetworkList? ReadProxySenders(Section frontend)
     {
         const string Key = "accept-proxy-from";
         if (frontend.Find(Key) is not { } value)
@@ -41,7 +45,7 @@ internal static class NetworkListReader
             frontend.Reading.Fail(value, "needs accept-proxy = on");
         if (frontend.GetList(Key).IsEmpty)
             frontend.Reading.Fail(value, "must list an address, a network or a file. To admit every peer, write [\"0.0.0.0/0\", \"::/0\"]");
-        var senders = ReadList(frontend, Key).Join();
+        var senders = ReadList(frontend, Key);
         return acceptsProxy ? senders : null;
     }
 
@@ -63,17 +67,26 @@ internal static class NetworkListReader
     {
         List<ImmutableArray<IPNetwork>> parts = [];
         List<IPNetwork> written = [];
+        List<ListUse> downloads = [];
         foreach (var entry in section.GetList(key))
         {
-            if (ListSource.Find(entry.Text) is { } source)
+            if (ListSource.IsDownload(entry.Text))
+                downloads.Add(ReadDownload(section.Reading, entry, blocks: key is "deny" or "banned"));
+            else if (ListSource.Find(entry.Text) is { } source)
                 parts.Add(ReadSource(section.Reading, entry, source));
             else if (Networks.Parse(entry.Text) is { } network)
                 written.Add(network);
             else
-                section.Reading.Fail(entry, SyntaxMessage + ", or the path of a file that lists networks");
+                section.Reading.Fail(entry, SyntaxMessage + ", or the path of a file that lists networks, or its HTTPS URL");
         }
 
-        return new NetworkList([.. parts.Prepend([.. written]).Where(part => !part.IsEmpty)]);
+        return new NetworkList([.. parts.Prepend([.. written]).Where(part => !part.IsEmpty)]) { Downloads = [.. downloads] };
+    }
+
+    private static ListUse ReadDownload(ConfigReadContext reading, ConfigScalar entry, bool blocks)
+    {
+        reading.RecordFile(entry.Path, entry.Text);
+        return DownloadedConditions.Register(new ListUse(entry.Text, ListForm.Networks) { Blocks = blocks });
     }
 
     private static ImmutableArray<IPNetwork> ReadSource(ConfigReadContext reading, ConfigScalar entry, ListSource source)

@@ -99,6 +99,6 @@ internal static class RuleReader
             return null;
         foreach (var leaf in when.Leaves)
             ValidateConditionScope(leaf, kind);
-        return rule with { When = words[at].Value == "unless" ? new HttpCondition.Not(when) : when };
+        return DownloadedConditions.MarkBlockLists(rule with { When = words[at].Value == "unless" ? new HttpCondition.Not(when) : when });
     }
 }

@@ -25,6 +25,8 @@ internal static class UserListReader
     /// <exception cref="FormatException">The file is unreadable or invalid.</exception>
     public static Dictionary<string, string> AddFile(Dictionary<string, string> hashes, string file, Action<string> onFile)
     {
+        if (ListSource.IsDownload(file))
+            throw new FormatException("a password file cannot be downloaded");
         onFile(file);
         foreach (var line in ListFile.Read(file, maxBytes: 4 << 20))
         {

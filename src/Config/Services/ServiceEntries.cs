@@ -1,5 +1,6 @@
 using HaActors.Config.Sites;
 using HaActors.Config.Syntax;
+using HaActors.Net.Model;
 using static HaActors.Config.Syntax.BlockBuilder;
 
 namespace HaActors.Config.Services;
@@ -78,8 +79,11 @@ internal static class ServiceEntries
     private static IEnumerable<string> WriteRules(Service service)
     {
         if (!service.Denied.IsEmpty)
-            yield return $"reject if {{ src {string.Join(' ', service.Denied.Join())} }}";
+            yield return $"reject if {{ src {Write(service.Denied)} }}";
         if (service.Allowed is { } networks)
-            yield return networks.IsEmpty ? "reject" : $"reject unless {{ src {string.Join(' ', networks.Join())} }}";
+            yield return networks.IsEmpty ? "reject" : $"reject unless {{ src {Write(networks)} }}";
+
+        static string Write(NetworkList list) =>
+            string.Join(' ', list.Downloads.Select(use => $"-f {use.Source}").Concat(list.Join().Select(network => $"{network}")));
     }
 }

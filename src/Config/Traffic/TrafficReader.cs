@@ -144,6 +144,7 @@ internal static class TrafficReader
         var tls = BindTlsReader.Read(section.GetSection("tls"), http is not null);
         var isDirect = section.GetBool("direct-routing");
         var replicates = section.GetBool("replicate-connections");
+        var senders = NetworkListReader.ReadProxySenders(section);
         return frontend with
         {
             Kernel = frontend.Kernel is { } kernel ? kernel with { IsDirect = isDirect, ReplicatesConnections = replicates } : null,
@@ -152,7 +153,8 @@ internal static class TrafficReader
             Login = LoginReader.Read(section.GetSection("login")),
             Http3 = section.GetBool("http3"),
             AcceptProxy = section.GetBool("accept-proxy"),
-            ProxySenders = NetworkListReader.ReadProxySenders(section),
+            ProxySenders = senders?.Join(),
+            ProxySenderDownloads = senders?.Downloads ?? [],
             ServerNames = ReadServerNames(section),
             ConnectionRules =
                 RuleReader.Read(section, "connection-rules", acls, http is null ? RuleKind.Connection : RuleKind.HttpConnection),

@@ -66,7 +66,7 @@ internal sealed class KernelModeValidator(ConfigValidationContext context)
             context.Fail($"{path}.{key}", value, $"needs mode = tcp or http: in mode kernel {Reason}");
         }
 
-        if (!context.Services.Clients.Banned.IsEmpty)
+        if (context.Services.Clients is not { Banned.IsEmpty: true, BannedDownloads.IsEmpty: true })
             context.Fail($"{path}.mode", "kernel", "cannot be combined with ha.clients.banned, which only modes tcp and http enforce");
     }
 

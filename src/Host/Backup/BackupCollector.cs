@@ -1,5 +1,6 @@
 using HaActors.Config;
 using HaActors.Host.Acme;
+using HaActors.Host.Downloads;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 using HaActors.Net.Model.Tls;
@@ -81,7 +82,7 @@ internal sealed class BackupCollector(string stateFolder, Action<string> note)
             {
                 Add(relative, Path.Combine(stateFolder, relative));
             }
-            catch (FileNotFoundException) when (IsAcmeRecord(relative))
+            catch (FileNotFoundException) when (IsAcmeRecord(relative) || Path.GetDirectoryName(relative) == CopyStore.FolderName)
             {
                 // The node has just removed an unused record.
             }

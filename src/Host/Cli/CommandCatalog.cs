@@ -84,6 +84,7 @@ internal sealed class CommandCatalog(TextWriter output, TextWriter errors, strin
             Group("cache"),
             Group("ban"),
             Group("limit"),
+            Group("list"),
             Group("lb"),
             new("upgrade", () => UpgradeCommand.Create(output, errors), "upgrade: Switches the running node to this version"),
             new("leave", () => Cluster.CreateLeave()),

@@ -2,6 +2,7 @@ using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Host.Commands;
 using HaActors.Host.Common;
+using HaActors.Host.Downloads;
 using HaActors.Host.Lifecycle;
 using HaActors.Host.Logging;
 using HaActors.Host.Peers;
@@ -88,7 +89,9 @@ internal static partial class NodeCommand
         foreach (var restriction in Preflight.Privileges.OfThisProcess().FindRestrictions(settings))
             LogConfigWarning(logs.CreateLogger("host"), restriction);
         members.Enroll(result);
-        var reloader = new Reloader(loader, result, Interfaces.ReadLocal, logs.CreateLogger("reload")) { Members = members };
+        var copies = new CopyStore(state);
+        StartupCatchUp.FetchListsAsync(settings with { Cluster = machine.Cluster }, copies).GetAwaiter().GetResult();
+        var reloader = new Reloader(loader, result, Interfaces.ReadLocal, logs.CreateLogger("reload"), copies) { Members = members };
         reloader.Reloaded += next => (logs.Level, logs.Format) = (next.LogLevel, next.LogFormat);
         var status = NodeProcess.Run(reloader, logs, arrival, errors);
         // systemd must not keep restarting a copy, which would take over during the next restart of its original.

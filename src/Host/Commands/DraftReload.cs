@@ -29,6 +29,9 @@ internal sealed class DraftReload(Reloader reloader, ConfigDraft draft, Action<s
         if (FindNewIgnoredKeys(next) is [_, ..] shared)
             return Refuse($"{NameList.Format(shared)}: shared by all nodes; use haactors edit without --local");
 
+        if (await reloader.Downloads.LoadNewAsync(next.Settings!.Services) is [_, ..] unloaded)
+            return Refuse(string.Join('\n', unloaded));
+
         var needsRestart = errors.Count > 0;
         if (IsDryRun)
             return await PreviewAsync(next, needsRestart);

@@ -9,6 +9,7 @@ using HaActors.Config;
 using HaActors.Config.Routing;
 using HaActors.Config.Values;
 using HaActors.Host.Commands.Metrics;
+using HaActors.Host.Downloads;
 using HaActors.Host.History;
 using HaActors.Host.Lists;
 using HaActors.Host.Peers;
@@ -54,6 +55,8 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 
     /// <inheritdoc cref="Reloader.Lists"/>
     public IListAccess? Lists => reloader.Lists;
+
+    public ListDownloads Downloads => reloader.Downloads;
 
     /// <inheritdoc cref="Reloader.Loaded"/>
     public ConfigResult Loaded => reloader.Loaded;

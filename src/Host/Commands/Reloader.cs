@@ -2,6 +2,7 @@ using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Config;
 using HaActors.Config.Values;
+using HaActors.Host.Downloads;
 using HaActors.Host.Lists;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
@@ -49,7 +50,8 @@ internal sealed partial class Reloader
     /// <param name="loader">Called on every reload.</param>
     /// <param name="start">The configuration read at startup. Must have no errors.</param>
     /// <param name="interfaces">Reads the machine's current interfaces.</param>
-    public Reloader(NodeLoader loader, ConfigResult start, Func<Interfaces> interfaces, ILogger? logger = null)
+    /// <param name="copies">Null for those in the loader's state folder.</param>
+    public Reloader(NodeLoader loader, ConfigResult start, Func<Interfaces> interfaces, ILogger? logger = null, CopyStore? copies = null)
     {
         _logger = logger ?? NullLogger.Instance;
         Loader = loader;
@@ -59,6 +61,7 @@ internal sealed partial class Reloader
         _current = start.Settings ?? throw new ArgumentException("the initial configuration has errors", nameof(start));
         Active = new ActiveSettings(_current.Services);
         Members = new MemberRoster(_current);
+        Downloads = new ListDownloads(copies ?? new CopyStore(loader.MemberFolder), () => _current.Services, TimeProvider.System, _logger);
     }
 
     /// <summary>Raised with the new settings when they have become active.</summary>
@@ -75,6 +78,8 @@ internal sealed partial class Reloader
     public NodeLoader Loader { get; }
 
     public MemberRoster Members { get; init; }
+
+    public ListDownloads Downloads { get; }
 
     public ConfigSource Source => Loader.Source;
 
@@ -246,6 +251,9 @@ internal sealed partial class Reloader
         var (read, errors) = Validate(source, consent);
         if (errors.Count > 0 || read.Settings is not { } next)
             return CreateRejection(errors);
+        // The caller has checked its own source. A node follows a committed revision even if no copy is left.
+        if (await Downloads.LoadNewAsync(next.Services, mayDownload: source is null) is [_, ..] unloaded)
+            return CreateRejection(unloaded);
         var (revision, changes) = (next.Services.Revision, ChangesTo(read));
         // A new revision may store its files in another folder even if no setting has changed.
         var haveFilesMoved = _loaded.EarlierLists.Count > 0

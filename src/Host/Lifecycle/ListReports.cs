@@ -1,3 +1,4 @@
+using System.Net;
 using HaActors.Config;
 using HaActors.Host.Commands;
 using HaActors.Host.Lists;
@@ -7,7 +8,7 @@ using HaActors.Net.Status;
 
 namespace HaActors.Host.Lifecycle;
 
-/// <summary>Connects the lists that scripts can change with the node's settings and status.</summary>
+/// <summary>Connects the lists that change at run time with the node's settings and status.</summary>
 internal static class ListReports
 {
     public static void Connect(WorkerProxy proxy, Reloader reloader, NodeProblems problems)
@@ -16,8 +17,11 @@ internal static class ListReports
         reloader.Lists = proxy;
         reloader.Reloaded += _ => ReportEmptyLists();
         ReportEmptyLists();
+        reloader.Downloads.UpdateProxyAsync = proxy.UpdateDownloadsAsync;
         proxy.ListOptions = new ListOptions
         {
+            ReadCopy = reloader.Downloads.Read,
+            ListNodes = () => ListNodes(reloader),
             KeepsContent = () => (reloader.Incoming ?? reloader.Current).Admin.HaproxySocket?.Level == PbmLevel.Admin,
             OriginalOf = file => Path.GetFullPath(FileCopies.ShowOriginalPaths(file)),
             Report = changed =>
@@ -29,6 +33,14 @@ internal static class ListReports
         };
 
         void ReportEmptyLists() => EmptyListReports.Update(reloader.Loaded, changedLists, problems);
+    }
+
+    private static IEnumerable<IPAddress> ListNodes(Reloader reloader)
+    {
+        var settings = (reloader.Incoming ?? reloader.Current).Services;
+        var members = reloader.Members.Contacts.Select(member => IPAddress.TryParse(member.Host, out var address) ? address : null);
+        var vips = settings.Vips.SelectMany(vip => vip.Addresses, (_, prefix) => prefix.Address);
+        return members.OfType<IPAddress>().Append(settings.Node.Address).Union(vips).OrderBy(each => $"{each}", StringComparer.Ordinal);
     }
 
     private static void Report(IReadOnlyList<string> changed, bool isMember, NodeProblems problems)

@@ -190,6 +190,7 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
         [
             new("alerts", TimeSpan.Zero, alerts.PollAsync),
             new("rollouts", TimeSpan.Zero, Rollouts.PollAsync),
+            new("lists", TimeSpan.Zero, new DownloadMonitor(reloader, services.Problems).PollAsync),
             new("members", MemberMonitor.Interval, members.PollAsync),
             new("address", NodeAddressMonitor.PollInterval, address.Poll) { WaitsFirst = true },
         ];

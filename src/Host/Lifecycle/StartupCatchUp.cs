@@ -1,4 +1,5 @@
 using HaActors.Config;
+using HaActors.Host.Downloads;
 using HaActors.Host.Revisions;
 using HaActors.Host.Rollout;
 using HaActors.Host.State;
@@ -44,6 +45,14 @@ internal static partial class StartupCatchUp
         if (result.Overlay is not null && !members.Current.IsRetired)
             LogRevision(logs.CreateLogger("host"), store.History.Head.Number);
         return result;
+    }
+
+    /// <summary>Fetches the newer copies of downloaded lists that running seeds have. It never contacts a list's source.</summary>
+    public static async Task FetchListsAsync(HostSettings settings, CopyStore copies)
+    {
+        if (settings.Services.Downloads is not [_, ..] lists || settings.Cluster.IsStandalone)
+            return;
+        await ContactSeedsAsync(settings, (network, seeds) => new CopyExchange(copies).FetchAsync(lists, network.ToListPeers(() => seeds)));
     }
 
     /// <summary>Finds out whether this machine is the copy of a running node. See <see cref="MemberRoster.Displacement"/>.</summary>

@@ -1,3 +1,6 @@
+using System.Net;
+using HaActors.Net.Model;
+
 namespace HaActors.Host.Lists;
 
 /// <summary>Gives other threads access to the <see cref="RuntimeLists"/>.</summary>
@@ -18,6 +21,12 @@ internal sealed record ListOptions
 
     /// <summary>Returns the operator's path for the copy of a revision.</summary>
     public Func<string, string> OriginalOf { get; init; } = file => file;
+
+    /// <summary>Returns the lines of a downloaded list, as the same instance until they change. Null without a copy.</summary>
+    public Func<ListDownload, byte[]?> ReadCopy { get; init; } = _ => null;
+
+    /// <summary>Returns the addresses of the nodes and the VIPs, which no downloaded list may block.</summary>
+    public Func<IEnumerable<IPAddress>> ListNodes { get; init; } = () => [];
 
     /// <summary>Receives the names of all lists that differ from their files, whenever that set changes.</summary>
     public Action<IReadOnlyList<string>> Report { get; init; } = _ => { };

@@ -1,4 +1,3 @@
-using HaActors.Config.Routing;
 using HaActors.Net.Files;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
@@ -28,7 +27,8 @@ internal sealed class ListCatalog(FileSnapshot files)
         var catalog = new ListCatalog(files);
         foreach (var (condition, scope) in ListConditions(configuration))
             Add(condition, scope);
-        foreach (var map in maps)
+        // The next download would undo a script's change.
+        foreach (var map in maps.Where(map => !ListSource.IsDownload(map.File)))
         {
             var list = GetList(map.File);
             list.Maps.Add(map);

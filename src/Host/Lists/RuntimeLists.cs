@@ -30,7 +30,7 @@ internal sealed partial class RuntimeLists(
     private List<string> _reported = [];
     private volatile bool _hasChanges;
 
-    public ListOptions Options { private get; set; } = new();
+    public ListOptions Options { get; set; } = new();
 
     /// <summary>True if any list is live or has a prepared version. Any thread may read it, without waiting for the worker.</summary>
     public bool HasChanges => _hasChanges;

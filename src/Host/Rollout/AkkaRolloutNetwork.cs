@@ -47,7 +47,8 @@ internal sealed class AkkaRolloutNetwork(Func<ActorSystem> currentSystem) : IRol
     {
         var isQuery = request is RolloutRequest.Ping or RolloutRequest.GetHistory or RolloutRequest.GetChunk or RolloutRequest.Renew
             or RolloutRequest.StartFailed or RolloutRequest.Introduce or RolloutRequest.CompareFiles or UpgradeRequest
-            or RolloutRequest.Revoke or RolloutRequest.CompareVariables or RolloutRequest.ListOutdated;
+            or RolloutRequest.Revoke or RolloutRequest.CompareVariables or RolloutRequest.ListOutdated
+            or RolloutRequest.AskLists { Request.IsAnnouncement: false };
         var timeout = isQuery ? QueryTimeout : WorkTimeout;
         try
         {

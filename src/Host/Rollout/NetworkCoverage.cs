@@ -14,8 +14,13 @@ internal sealed class NetworkCoverage
     public bool Covers(ImmutableArray<NetworkList> outer, ImmutableArray<NetworkList> inner)
     {
         var covering = outer.SelectMany(list => list.Parts).OrderByDescending(part => part.Length).ToList();
-        return inner.SelectMany(list => list.Parts).All(part => covering.Aggregate(part, Subtract).IsEmpty);
+        return inner.SelectMany(list => list.Parts).All(part => covering.Aggregate(part, Subtract).IsEmpty)
+            && Covers(outer.SelectMany(list => list.Downloads), inner.SelectMany(list => list.Downloads));
     }
+
+    /// <summary>A downloaded list may get any entries, so only the same list covers it.</summary>
+    public static bool Covers(IEnumerable<ListUse> outer, IEnumerable<ListUse> inner) =>
+        !inner.ExceptBy(outer.Select(use => use.Source), use => use.Source).Any();
 
     /// <inheritdoc cref="Covers(ImmutableArray{NetworkList}, ImmutableArray{NetworkList})"/>
     public bool Covers(ImmutableArray<IPNetwork> outer, ImmutableArray<IPNetwork> inner) => Subtract(inner, outer).IsEmpty;

@@ -49,7 +49,9 @@ internal sealed class Revocations(NodeConfiguration previous, NodeConfiguration 
 
     // An allowed client is exempt from the banned networks.
     private bool BansMore(ClientLists before, ClientLists after) =>
-        !after.Banned.IsEmpty && !(_coverage.Covers(before.Banned, after.Banned) && _coverage.Covers(after.Allowed, before.Allowed));
+        !(after.Banned.IsEmpty && after.BannedDownloads.IsEmpty)
+        && !(_coverage.Covers(before.Banned, after.Banned) && NetworkCoverage.Covers(before.BannedDownloads, after.BannedDownloads)
+            && _coverage.Covers(after.Allowed, before.Allowed) && NetworkCoverage.Covers(after.AllowedDownloads, before.AllowedDownloads));
 
     private IEnumerable<(HttpPoolSettings Before, HttpPoolSettings After)> ListRoutes()
     {

@@ -178,6 +178,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         CompareFiles compare => new() { SameFiles = Originals.Compare(compare) },
         CompareVariables compare => new() { Variables = Follower.Variables.Compare(compare) },
         ListOutdated => new() { Text = Originals.DescribeOutdated() },
+        AskLists ask => new() { Lists = await reloader.Downloads.HandleAsync(ask.Request) },
         Prepare prepare => await RunExclusiveAsync(() => PrepareAsync(prepare)) with
         {
             Text = RenewLease(prepare.Rollout).Differences,
@@ -228,6 +229,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
                 next = await WithoutPruningAsync(() => Validate(source, consent));
         }
 
+        RevisionException.ThrowIfAny(await reloader.Downloads.LoadNewAsync(next.Settings!.Services));
         return new()
         {
             Text = FormatDiff(next),
@@ -268,6 +270,10 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         var next = Validate(Follower.SourceOf(request.Bundle));
         var current = reloader.Current.Services;
         RevisionException.ThrowIfAny(MissingPrograms.FindWarnings(next.Settings!.Services).Except(MissingPrograms.FindWarnings(current)));
+        // The other nodes fetch the coordinator's copies when they activate the change.
+        if (request.Coordinator.Name == current.Node.Name)
+            RevisionException.ThrowIfAny(await reloader.Downloads.LoadNewAsync(next.Settings.Services));
+        trial.Downloads = next.Settings.Services.Downloads;
         trial.Differences = FormatDiff(next);
         trial.MailClosures = await PredictClosuresAsync(next);
         trial.Served =
@@ -280,6 +286,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
     {
         var previous = reloader.Current.Services;
         var passing = await FindPassingMonitorsAsync(previous);
+        RevisionException.ThrowIfAny(await reloader.Downloads.LoadNewAsync(previous with { Downloads = trial.Downloads }));
         trial.Before = reloader.Loaded;
         if (reloader.Lists is { HasChanges: true } access)
             trial.ListChanges = await access.RunAsync(lists => lists.Hold());
@@ -390,6 +397,8 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         public string Differences { get; set; } = "";
 
         public int? MailClosures { get; set; }
+
+        public ImmutableArray<ListDownload> Downloads { get; set; } = [];
 
         /// <summary>The names of the VIPs, frontends and backends that were working before the rollout changed any node.</summary>
         public HashSet<string> Served { get; set; } = [];

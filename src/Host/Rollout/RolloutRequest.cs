@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using HaActors.Host.Downloads;
 using HaActors.Host.Revisions;
 using HaActors.Host.SharedFiles;
 using HaActors.Host.State;
@@ -20,6 +21,7 @@ namespace HaActors.Host.Rollout;
 [JsonDerivedType(typeof(CompareFiles), "compare-files")]
 [JsonDerivedType(typeof(CompareVariables), "compare-variables")]
 [JsonDerivedType(typeof(ListOutdated), "list-outdated")]
+[JsonDerivedType(typeof(AskLists), "lists")]
 [JsonDerivedType(typeof(Prepare), "prepare")]
 [JsonDerivedType(typeof(Renew), "renew")]
 [JsonDerivedType(typeof(Activate), "activate")]
@@ -70,6 +72,9 @@ internal closed record RolloutRequest
 
     /// <summary>Requests <see cref="OriginalComparison.DescribeOutdated"/>.</summary>
     public sealed record ListOutdated : RolloutRequest;
+
+    /// <summary>A part of the <see cref="CopyExchange"/>.</summary>
+    public sealed record AskLists(ListRequest Request) : RolloutRequest;
 
     /// <summary>Reserves the node for a rollout, downloads the bundle and validates it. Returns the differences.</summary>
     /// <param name="Base">The revision that the rollout replaces.</param>
@@ -147,6 +152,9 @@ internal sealed record RolloutResponse
     /// <summary>By name.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Dictionary<string, VariableState>? Variables { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ListReply? Lists { get; init; }
 
     public byte[] Chunk { get; init; } = [];
 

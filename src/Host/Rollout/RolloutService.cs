@@ -31,6 +31,8 @@ internal sealed class RolloutService
         Joins = new JoinServer(new InvitingNode(reloader, Coordinator, _agent.Follower, _network, Node), TimeProvider.System);
         _agent.Invitations = Joins.Invitations;
         Revoker = new TokenRevoker(Joins.Invitations, _network, node);
+        reloader.Downloads.Peers = _network.ToListPeers(
+            () => _system is null ? [] : [.. _network.Members.Where(member => member.Name != reloader.Current.Services.Node.Name)]);
         reloader.Reloaded += _ => _reloaded.Release();
     }
 

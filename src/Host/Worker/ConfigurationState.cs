@@ -21,11 +21,18 @@ internal sealed class ConfigurationState(ListenerState listeners, GrantTable gra
 
     private volatile ProxyConfiguration _active = ProxyConfiguration.Empty;
     private FileSnapshot? _files;
+    private DownloadedFiles _downloaded = new(ProxyConfiguration.Empty, lists.Options, earlier: null);
 
     public ProxyConfiguration Active => _active;
 
     /// <summary>False until the first configuration has been applied.</summary>
     public bool Exists => _files is not null;
+
+    /// <summary>True if applying the active configuration again would give the worker other downloaded lists.</summary>
+    public bool HasNewCopies => _downloaded.IsOutdated(lists.Options);
+
+    /// <summary>The active client lists, with the downloaded networks that are exempt from bans.</summary>
+    public ClientLists Exemptions => _downloaded.Complete(Active).Clients with { BannedCopies = [] };
 
     public bool HasStickTables { get; private set; }
 
@@ -46,9 +53,10 @@ internal sealed class ConfigurationState(ListenerState listeners, GrantTable gra
     public ImmutableDictionary<string, string> Apply(ProxyConfiguration next, WorkerProcess? worker)
     {
         List<MapUse> maps = [];
-        var files = SettingsFiles.Read(next, maps, IsRepeated(next) ? _files! : FileSnapshot.Empty);
+        var downloaded = new DownloadedFiles(next, lists.Options, _downloaded);
+        var files = SettingsFiles.Read(next, maps, IsRepeated(next) ? _files! : FileSnapshot.Empty, downloaded);
         ImmutableDictionary<string, string> failures = [];
-        lists.Reconfigure(next, files, maps, () => failures = Apply(next, files, worker));
+        lists.Reconfigure(next, files, maps, () => failures = Apply(next, files, downloaded, worker));
         return failures;
     }
 
@@ -57,7 +65,7 @@ internal sealed class ConfigurationState(ListenerState listeners, GrantTable gra
     public void ReplaceFile(string file, byte[] content, WorkerProcess? worker)
     {
         if (_files is not null && _files.Contents.ContainsKey(file))
-            Apply(Active, new FileSnapshot(new(_files.Contents) { [file] = content }), worker);
+            Apply(Active, new FileSnapshot(new(_files.Contents) { [file] = content }), _downloaded, worker);
     }
 
     /// <inheritdoc cref="IDataPlane.OpenFrontendAsync"/>
@@ -93,7 +101,7 @@ internal sealed class ConfigurationState(ListenerState listeners, GrantTable gra
     public void Replay(WorkerProcess worker)
     {
         lists.Replay(request => worker.Apply(request));
-        worker.Apply(new WorkerRequest.Apply(Active, _files ?? FileSnapshot.Empty, []));
+        worker.Apply(new WorkerRequest.Apply(_downloaded.Complete(Active), _files ?? FileSnapshot.Empty, []));
     }
 
     private static string?[] TrustFilesOf(ServerPool pool) => [pool.Tls?.CaFile, pool.Tls?.CrlFile];
@@ -103,8 +111,11 @@ internal sealed class ConfigurationState(ListenerState listeners, GrantTable gra
         && next.Frontends.SequenceEqual(Active.Frontends, (one, other) => ReferenceEquals(one, other))
         && next.Pools.Values.All(pool => Active.Pools.GetValueOrDefault(pool.Name)?.Revision == pool.Revision);
 
-    private ImmutableDictionary<string, string> Apply(ProxyConfiguration next, FileSnapshot files, WorkerProcess? worker)
+    private ImmutableDictionary<string, string> Apply(
+        ProxyConfiguration next, FileSnapshot files, DownloadedFiles downloaded, WorkerProcess? worker)
     {
+        var complete = downloaded.Complete(next);
+        downloaded.ForgetEarlier();
         var plan = listeners.Plan(next);
         Grant(next);
         try
@@ -112,7 +123,7 @@ internal sealed class ConfigurationState(ListenerState listeners, GrantTable gra
             listeners.Assign(plan, (endpoints, sockets) =>
             {
                 RequireChangedBinds(next, plan);
-                worker?.Confirm(new WorkerRequest.Apply(next, files, endpoints), sockets);
+                worker?.Confirm(new WorkerRequest.Apply(complete, files, endpoints), sockets);
             });
         }
         catch (ListenException)
@@ -123,6 +134,7 @@ internal sealed class ConfigurationState(ListenerState listeners, GrantTable gra
 
         _active = next;
         _files = files;
+        _downloaded = downloaded;
         HasStickTables = next.Pools.Values.Any(pool => pool.Balancing.Stick is not null);
         listeners.Retain(plan.Binds, worker);
         return plan.Failures.ToImmutableDictionary(failure => failure.Key, failure => failure.Value.Message);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using HaActors.Host.Lists;
 using HaActors.Net.Files;
 using HaActors.Net.Folders;
 using HaActors.Net.Model;
@@ -22,13 +23,14 @@ internal static class SettingsFiles
 
     /// <param name="maps">Receives each use of a map.</param>
     /// <param name="known">The files that are not read again.</param>
-    public static FileSnapshot Read(ProxyConfiguration configuration, List<MapUse> maps, FileSnapshot known)
+    public static FileSnapshot Read(ProxyConfiguration configuration, List<MapUse> maps, FileSnapshot known, DownloadedFiles downloaded)
     {
         using var lists = new ListScope();
         // Each file is read once, so all settings get the same content.
         Dictionary<string, byte[]> loaded = new(known.Contents);
         return FileSnapshot.Record(
-            ReadParts, (file, read) => loaded.GetValueOrDefault(file) ?? (loaded[file] = LoadOnDiskThread(file, read)));
+            ReadParts,
+            (file, read) => downloaded.Find(file) ?? loaded.GetValueOrDefault(file) ?? (loaded[file] = LoadOnDiskThread(file, read)));
 
         void ReadParts()
         {

@@ -128,6 +128,13 @@ public sealed class WorkerProxy : IDataPlane, IListAccess
         }
     });
 
+    /// <summary>Gives the worker the copies of downloaded lists that have changed. No file is read again.</summary>
+    public Task UpdateDownloadsAsync() => _control.RunAsync(() =>
+    {
+        if (!_proxy.IsDisposed && _proxy.Configuration.HasNewCopies)
+            Apply(_proxy.Configuration.Active);
+    });
+
     public Task OpenFrontendAsync(string frontend) => _control.RunAsync(() =>
     {
         ObjectDisposedException.ThrowIf(_proxy.IsDisposed, this);
@@ -301,8 +308,8 @@ public sealed class WorkerProxy : IDataPlane, IListAccess
         var previous = _proxy.Configuration.Active;
         var failures = _proxy.Configuration.Apply(next, Current);
         _limits.SetSettings(next);
-        if (!new SettingsComparer().AreEqual(Guard.Lists, next.Clients))
-            Guard.ApplyLists(next.Clients);
+        if (_proxy.Configuration.Exemptions is var clients && !new SettingsComparer().AreEqual(Guard.Lists, clients))
+            Guard.ApplyLists(clients);
         foreach (var backend in next.Pools.Keys)
             UpdateOldWorkers(previous, backend);
         _proxy.Placement.CloseUnrouted(next);

@@ -25,9 +25,10 @@ public static class InputFile
         RejectBinary(file, FileText.Decode(ReadBytes(file, maxBytes, allowsPipe)));
 
     /// <summary>Reads a file with one entry per line. Trims the lines, and skips those that are empty or start with <c>#</c>.</summary>
-    public static List<FileLine> ReadLines(string file, int maxBytes = MaxBytes) => ListSource.Of(file).ReadLines(maxBytes);
+    public static List<FileLine> ReadLines(string file, int maxBytes = MaxBytes) => ListSource.OfFile(file).ReadLines(maxBytes);
 
-    internal static List<FileLine> SplitLines(string file, byte[] bytes)
+    /// <summary>Does the same for the content of a file.</summary>
+    public static List<FileLine> SplitLines(string file, byte[] bytes)
     {
         var text = RejectBinary(file, EncodingMigration.Decode(bytes));
         var unconverted = Utf8.IsValid(bytes) || bytes.Contains((byte)0) ? null : FileText.Decode(bytes).Split('\n');
@@ -49,6 +50,8 @@ public static class InputFile
     {
         if (file.Length == 0 || file.Contains('\0'))
             throw new InputFileException(file, "a file name must not be empty or contain NUL characters");
+        if (file.StartsWith("http://", StringComparison.Ordinal) || file.StartsWith("https://", StringComparison.Ordinal))
+            throw new InputFileException(file, "only the lists and maps of rules and clients can be downloaded, and only with HTTPS");
         try
         {
             using var stream = allowsPipe ? File.OpenRead(file) : NonBlockingFile.OpenRead(file);

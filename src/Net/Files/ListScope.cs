@@ -25,5 +25,8 @@ public sealed class ListScope : IDisposable
         return (T)result!;
     }
 
+    /// <summary>Returns all results of this type so far.</summary>
+    public static List<T> ListResults<T>() => [.. _current?._results.Values.OfType<T>() ?? []];
+
     public void Dispose() => _current = _outer;
 }

@@ -45,6 +45,7 @@ public sealed record HttpRule(HttpCondition? When, HttpAction Action)
 [JsonDerivedType(typeof(Number), nameof(Number))]
 [JsonDerivedType(typeof(Percent), nameof(Percent))]
 [JsonDerivedType(typeof(Source), nameof(Source))]
+[JsonDerivedType(typeof(Downloaded), nameof(Downloaded))]
 [JsonDerivedType(typeof(ServersBelow), nameof(ServersBelow))]
 [JsonDerivedType(typeof(FileExists), nameof(FileExists))]
 [JsonDerivedType(typeof(Stopping), nameof(Stopping))]
@@ -65,6 +66,7 @@ public closed record HttpCondition
         All all => all.Parts.SelectMany(part => part.Leaves),
         Any any => any.Parts.SelectMany(part => part.Leaves),
         Not not => not.Part.Leaves,
+        Downloaded list => list.Sample.Leaves,
         _ => [this],
     };
 
@@ -78,6 +80,17 @@ public closed record HttpCondition
         All all => all.Parts.SelectMany(part => part.WithLists()),
         Any any => any.Parts.SelectMany(part => part.WithLists()),
         Not not => not.Part.WithLists(),
+        _ => [],
+    };
+
+    /// <summary>Returns the uses of downloaded lists in this expression.</summary>
+    public IEnumerable<ListUse> ListDownloads() => this switch
+    {
+        All all => all.Parts.SelectMany(part => part.ListDownloads()),
+        Any any => any.Parts.SelectMany(part => part.ListDownloads()),
+        Not not => not.Part.ListDownloads(),
+        FirstRequest { Test: { } test } => test.ListDownloads(),
+        Downloaded list => [list.Use],
         _ => [],
     };
 
@@ -122,6 +135,10 @@ public closed record HttpCondition
 
     /// <summary>The client's address is in one of the networks.</summary>
     public sealed record Source(ImmutableArray<System.Net.IPNetwork> Networks) : HttpCondition;
+
+    /// <summary>An entry of a downloaded list matches.</summary>
+    /// <param name="Sample">Shows what the entries are compared with. Its values have no meaning.</param>
+    public sealed record Downloaded(ListUse Use, HttpCondition Sample) : HttpCondition;
 
     /// <summary>Fewer than this many servers of a backend accept new sessions (HAProxy <c>nbsrv(BACKEND) lt N</c>).</summary>
     public sealed record ServersBelow(string Backend, int Count) : HttpCondition;

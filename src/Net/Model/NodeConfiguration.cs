@@ -38,6 +38,9 @@ public sealed record NodeConfiguration(
     /// <summary>The networks that are always or never rejected.</summary>
     public ClientLists Clients { get; init; } = ClientLists.None;
 
+    /// <summary>The downloaded lists that other settings name.</summary>
+    public ImmutableArray<ListDownload> Downloads { get; init; } = [];
+
     /// <summary>Bounds on the tables that nodes share.</summary>
     public ReplicationSettings Replication { get; init; } = new();
 
@@ -65,6 +68,17 @@ public sealed record ClientLists(ImmutableArray<IPNetwork> Allowed, ImmutableArr
 
     /// <summary>Networks whose X-Forwarded-For and X-Forwarded-Proto name the client. They are exempt like <see cref="Allowed"/>.</summary>
     public ImmutableArray<IPNetwork> TrustedProxies { get; init; } = [];
+
+    /// <summary>The node adds their networks to <see cref="Allowed"/> for the worker.</summary>
+    public ImmutableArray<ListUse> AllowedDownloads { get; init; } = [];
+
+    /// <summary>The node adds their networks to <see cref="TrustedProxies"/> for the worker.</summary>
+    public ImmutableArray<ListUse> TrustedDownloads { get; init; } = [];
+
+    /// <summary>The node makes <see cref="BannedCopies"/> of them for the worker.</summary>
+    public ImmutableArray<ListUse> BannedDownloads { get; init; } = [];
+
+    public ImmutableArray<BannedCopy> BannedCopies { get; init; } = [];
 }
 
 /// <summary>This machine: the <c>ha.node</c> block.</summary>

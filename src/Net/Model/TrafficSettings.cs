@@ -96,6 +96,9 @@ public sealed record FrontendSettings(
     /// <summary>The peers that may send that header. Null admits all, and an empty list none.</summary>
     public ImmutableArray<IPNetwork>? ProxySenders { get; init; }
 
+    /// <summary>The node adds their networks to <see cref="ProxySenders"/> for the worker.</summary>
+    public ImmutableArray<ListUse> ProxySenderDownloads { get; init; } = [];
+
     /// <summary>
     /// Selects backends by TLS server name, exact or <c>*.domain</c>, and passes the handshake through unchanged. Clients with another
     /// name, no name or no TLS go to <see cref="Backend"/>.

@@ -150,6 +150,12 @@ public enum ProblemKind
 
     /// <summary>A script has changed a list or map through the socket. The status shows it as wanted.</summary>
     ChangedList,
+
+    /// <summary>A downloaded list that is not optional has no copy.</summary>
+    ListMissing,
+
+    /// <summary>The copy of a downloaded list is old or not stored, or an optional list has none.</summary>
+    ListOutdated,
     OrphanedCommand,
     Revision,
     RevisionOutdated,

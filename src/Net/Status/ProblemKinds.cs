@@ -170,6 +170,8 @@ public static class ProblemKinds
         },
         new(ProblemKind.EmptyList, "check"),
         new(ProblemKind.ChangedList) { Timing = AlertTiming.Never },
+        new(ProblemKind.ListMissing, "list show") { BlocksClients = true, PublicText = "a downloaded list has no copy." },
+        new(ProblemKind.ListOutdated, "list show") { Timing = AlertTiming.Slow, PublicText = "a downloaded list is not up to date." },
         new(ProblemKind.OrphanedCommand),
         new(ProblemKind.Revision, "config history"),
         new(ProblemKind.RevisionOutdated, "config history") { Timing = AlertTiming.Slow },

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using HaActors.Net.Model;
 
 namespace HaActors.Net.Traffic;
@@ -12,6 +13,10 @@ public sealed record ProxyConfiguration(
 
     /// <summary>The frontends that do not listen, because they are drained or the node is stopping.</summary>
     public ImmutableHashSet<string> Closed { get; init; } = [];
+
+    /// <summary>For the node, which supplies their copies. They can hold credentials, so the worker does not get them.</summary>
+    [JsonIgnore]
+    public ImmutableArray<ListDownload> Downloads { get => field.IsDefault ? [] : field; init; }
 
     public IEnumerable<FrontendSettings> Listening() => Frontends.Where(frontend => !Closed.Contains(frontend.Name));
 

@@ -34,13 +34,14 @@ public sealed record DenyAction(int Status, bool IsAlwaysError = false) : RuleAc
     {
         // A request that exceeds one of these is refused as by a limit.
         var quotas = Status == 429 && !IsAlwaysError ? rule.When?.Leaves.OfType<HttpCondition.TrackedRate>().ToArray() : null;
+        var status = DownloadedCondition.LacksBlockList(rule.When) ? 503 : Status;
         return new CompiledResponse(Respond) { IsSafeAfterFailure = true };
 
         StageResult Respond(RequestContext request, scoped in MessageView view)
         {
             var retryAfter = quotas is [_, ..] ? view.State!.Tracked.GetRetryAfter(quotas, view.Now) : 0;
             var limit = new LimitDecision(Then: null, ShouldLog: false, retryAfter) { IsOverQuota = retryAfter > 0 };
-            return request.Respond(new LocalResponse(LocalResponseKind.ErrorPage, Status) { Limit = limit });
+            return request.Respond(new LocalResponse(LocalResponseKind.ErrorPage, status) { Limit = limit });
         }
     }
 }

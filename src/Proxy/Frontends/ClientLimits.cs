@@ -17,6 +17,7 @@ internal sealed class ClientLimits
     private readonly Limit[] _limits;
     private readonly Dictionary<string, Limit> _bySite;
     private readonly HashSet<string> _sitesReadingPath;
+    private readonly bool _isHttp;
     private readonly bool _readsPath;
     private readonly bool _countsErrors;
     private readonly bool _countsBytes;
@@ -24,6 +25,7 @@ internal sealed class ClientLimits
     public ClientLimits(ClientGuard guard, ImmutableArray<LimitTable> limits, bool isHttp, EventLoop loop)
     {
         Guard = guard;
+        _isHttp = isHttp;
         _limits = [.. limits.Where(table => !table.Settings.IsOfSite).Select(table => new Limit(table, isHttp, loop))];
         Tables = [.. _limits.Select(limit => limit.Table)];
         _bySite = limits.Where(table => table.Settings.IsOfSite)
@@ -54,7 +56,7 @@ internal sealed class ClientLimits
     {
         entered = 0;
         var client = session.Source;
-        if (Guard.IsBanned(client.AddressBytes))
+        if (Guard.IsBanned(client.AddressBytes) || (!_isHttp && Guard.FindAbsentList(client.AddressBytes) is not null))
             return LimitDecision.Banned;
         var now = session.Connection.Loop.Now;
         var decision = default(LimitDecision);

@@ -22,6 +22,8 @@ internal sealed class LimitStage() : RequestStage("limits")
         var decision = request.Client.LimitDecision;
         if (request.Client.Visitor is { Address: var address } && frontend.Limits.Guard.IsBanned(address.AddressBytes))
             decision = LimitDecision.Banned;
+        if (!frontend.Limits.Guard.Lists.BannedCopies.IsEmpty && LacksBanList(request))
+            return request.Fail(503, "a list of banned clients has no copy");
         if (!decision.Blocks && !frontend.Limits.IsEmpty)
             decision = frontend.Limits.OnRequest(request.View(), site, paths, FindSiteLimits(request));
         return Enforce(decision, request);
@@ -45,6 +47,12 @@ internal sealed class LimitStage() : RequestStage("limits")
     public static StageResult OnPaths(RequestContext request) => request.Paths.HasPendingLimits
         ? Enforce(FindSiteLimits(request).OnPaths(request.View(), request.Paths), request)
         : StageResult.Continue;
+
+    private static bool LacksBanList(RequestContext request)
+    {
+        var client = request.Client.Source;
+        return request.Frontend.Limits.Guard.FindAbsentList(client.AddressBytes) is not null;
+    }
 
     /// <summary>A site that is served on both ports counts a client once.</summary>
     private static ClientLimits FindSiteLimits(RequestContext request) =>

@@ -10,7 +10,7 @@ public static class ListFile
     {
         try
         {
-            return InputFile.ReadLines(file, maxBytes);
+            return ListSource.Of(file).ReadLines(maxBytes);
         }
         catch (InputFileException error)
         {

@@ -27,6 +27,7 @@ internal abstract class CompiledCondition
         HttpCondition.Number number => new NumberCondition(number, environment.ConditionBuffer),
         HttpCondition.Percent percent => new PercentCondition(percent, environment.ConditionBuffer),
         HttpCondition.Source source => new SourceAddressCondition(source),
+        HttpCondition.Downloaded list => new DownloadedCondition(list.Use, environment),
         HttpCondition.ServersBelow below => new ServerCountCondition(environment.GetBackend(below.Backend), below.Count),
         HttpCondition.Rate rate => new RateCondition(environment.Rates.GetRates(rate.Table, rate.Period), rate.Above),
         HttpCondition.TrackedRate rate => new TrackedRateCondition(rate),

@@ -62,6 +62,7 @@ internal sealed class GuardCondition(HttpCondition condition, CompiledCondition 
         HttpCondition.All all => all.Parts.Any(part => ReadsPath(part, role)),
         HttpCondition.Any any => any.Parts.Any(part => ReadsPath(part, role)),
         HttpCondition.Not not => ReadsPath(not.Part, Negate(role)),
+        HttpCondition.Downloaded list => ReadsPath(list.Sample, role),
         HttpCondition.Text text => role != TestRole.Exception && IsPath(text.Subject),
         _ => role != TestRole.Exception && condition is HttpCondition.Rate or HttpCondition.TrackedRate,
     };
@@ -109,7 +110,7 @@ internal sealed class GuardCondition(HttpCondition condition, CompiledCondition 
     private static bool MayNameFiles(HttpCondition condition) => condition switch
     {
         // A list may change at any time.
-        { Origin: not null } => ReadsPath(condition),
+        { Origin: not null } or HttpCondition.Downloaded => ReadsPath(condition),
         HttpCondition.All all => all.Parts.Any(MayNameFiles),
         HttpCondition.Any any => any.Parts.Any(MayNameFiles),
         HttpCondition.Not not => MayNameFiles(not.Part),

@@ -6,7 +6,7 @@ namespace HaActors.Proxy.Rules;
 /// <summary>A map file, and how a rule searches it.</summary>
 internal readonly record struct MapUse(string File, HttpMatch Match);
 
-/// <summary>Reads the maps that rules name, so that a <see cref="Net.Files.FileSnapshot"/> records them.</summary>
+/// <summary>Reads the maps and downloaded lists that rules name, so that a <see cref="Net.Files.FileSnapshot"/> records them.</summary>
 internal static class RuleMaps
 {
     /// <param name="found">Receives each use of a map.</param>
@@ -25,6 +25,8 @@ internal static class RuleMaps
     public static void Read(HttpPoolSettings http, StickSettings? stick, List<MapUse>? found = null)
     {
         Read([.. http.Rules, .. http.ResponseRules], found);
+        foreach (var list in (http.Route?.Denied ?? []).Append(http.Route?.Allowed).Where(list => list?.Downloads.IsEmpty == false))
+            Read(list!.ToCondition(), found);
         Read(http.Route?.WaitingRoom?.Admitted, found);
         if (stick is { On: StickKey.Text })
             Add(TextFormat.Parse(stick.Name).Converters, found);
@@ -43,6 +45,7 @@ internal static class RuleMaps
 
     private static void Read(HttpCondition? condition, List<MapUse>? found)
     {
+        DownloadedCondition.ReadFiles(condition);
         foreach (var leaf in condition?.Leaves ?? [])
         {
             if (leaf is HttpCondition.Text { Converters.Length: > 0 } text)

@@ -27,8 +27,19 @@ internal sealed class RouteTracer(EventLoop loop, LoopFrontend frontend, RouteQu
     public ImmutableArray<RouteStep> Trace()
     {
         _client.Trace.Add("frontend", frontend.Name);
-        _client.Trace.Add("result", Connect());
+        var result = Connect();
+        AddBanningList();
+        _client.Trace.Add("result", result);
         return [.. _client.Trace.Steps.Select(each => new RouteStep(each.Step, each.Text))];
+    }
+
+    private void AddBanningList()
+    {
+        var (guard, client) = (frontend.Limits.Guard, _client.Source);
+        if (guard.IsBanned(client.AddressBytes) && guard.FindBanningList(client.AddressBytes) is { } banning)
+            _client.Trace.Add("list", $"{banning} matches");
+        else if (guard.FindAbsentList(client.AddressBytes) is { } absent)
+            _client.Trace.Add("list", $"{absent} has no copy");
     }
 
     private string Connect()

@@ -19,6 +19,7 @@ internal static class SampleBlocks
 {
     public const string Base = TestConfig.Node + TestConfig.App + """
         ha.admin.http.bind = "127.0.0.1:8404"
+        ha.clients.allowed = ["https://a.test/x"]
         ha.frontends.www { bind = "*:8443", mode = http, backend = app, tls.acme { names = [www.test], challenge = tls-alpn-01 } }
         ha.sites."shop.example.to".to = "10.0.0.21:8080"
 
@@ -43,6 +44,7 @@ internal static class SampleBlocks
         new(ConfigSchema.Backends, "ha.backends.x", "servers = [\"a:80\"]", "retries", "1", "2"),
         new(ConfigSchema.Servers, "ha.backends.app.servers.x", "address = \"a:80\"", "weight", "2", "3"),
         new(ConfigSchema.UserLists, "ha.userlists.x", "", "users", $"\"ann:{Hash}\"", $"\"bob:{Hash}\""),
+        new(ConfigSchema.Lists, "ha.lists.x", "url = \"https://a.test/x\"", "interval", "2h", "3h"),
         new(ConfigSchema.ApiTokens, "ha.admin.http.tokens.x", "secret = abcdefghijklmnopqrstuvwxyz", "level", "user", "admin"),
         new(ConfigSchema.AlertTargets, "ha.alerts.targets.x", "mail = \"a@b.test\"", "min-level", "warning", "bad"),
     ];

@@ -19,6 +19,7 @@ public sealed partial class KeyReferencePageTests
         new("backends", "Backend", "servers/balancing.md", ["backends", "backend-defaults"]),
         new("servers", "Server", "servers/health-checks.md", ["server-defaults"]),
         new("checks", "Health check", "servers/health-checks.md", ["check-defaults"]),
+        new("lists", "List", "web/downloaded-lists.md", ["lists", "list-defaults"]),
         new("clients", "Client", "servers/client-address.md", ["clients"]),
         new("userlists", "User list", "web/logins.md", ["userlists"]),
         new("internal-ca", "Internal CA", "web/private-https.md", ["internal-ca"]),

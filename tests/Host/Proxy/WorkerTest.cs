@@ -72,7 +72,8 @@ public abstract class WorkerTest : IAsyncLifetime
             """).Services;
         var pools = services.Backends.Select(
             each => new ServerPool(each, [.. each.Servers.Select(server => new PoolServer(server, IPAddress.Loopback))]));
-        Proxy.Apply(new(services.Frontends, pools.ToImmutableDictionary(pool => pool.Name), services.Clients));
+        Proxy.Apply(
+            new(services.Frontends, pools.ToImmutableDictionary(pool => pool.Name), services.Clients) { Downloads = services.Downloads });
     }
 
     /// <summary>Sends a request without the empty line that ends it.</summary>

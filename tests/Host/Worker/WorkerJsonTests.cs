@@ -44,8 +44,9 @@ public sealed class WorkerJsonTests
                       from name in ListStoredProperties(type).Except(sent.Select(each => each.Name))
                       select name;
         Assert.Contains(typeof(ReplacePathAction), types);
-        // Only the actors read these.
-        Assert.Equal([nameof(ServerSettings.Health), nameof(ServerSettings.Node)], skipped.Distinct().Order());
+        // Only the node reads these. The first can hold credentials.
+        Assert.Equal(
+            [nameof(ProxyConfiguration.Downloads), nameof(ServerSettings.Health), nameof(ServerSettings.Node)], skipped.Distinct().Order());
 
         void Visit(Type type)
         {

@@ -140,6 +140,7 @@ internal static class Palettes
             .Show("traffic", "Shows the traffic of each node, by frontend, server and backend."),
 
         .. CachePalette.Commands,
+        .. ListPalette.Commands,
 
         new("config", "show", PbmLevel.Operator, "Shows the values that are set explicitly in this node's configuration.",
             [Output],

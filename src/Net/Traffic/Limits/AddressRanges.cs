@@ -27,10 +27,14 @@ internal sealed class AddressRanges
     private readonly int[] _prefixIndex = [];
 
     public AddressRanges(IEnumerable<IPNetwork> networks)
+        : this(ToRanges(networks as IPNetwork[] ?? [.. networks]))
     {
-        var list = networks as IPNetwork[] ?? [.. networks];
-        _first = Array.ConvertAll(list, network => Range(network).First);
-        _last = Array.ConvertAll(list, network => Range(network).Last);
+    }
+
+    /// <param name="ranges">The first and last address of each. The arrays are changed and kept.</param>
+    public AddressRanges((UInt128[] First, UInt128[] Last) ranges)
+    {
+        (_first, _last) = ranges;
         Array.Sort(_first, _last);
         var count = 0;
         foreach (var (first, last) in _first.Zip(_last))
@@ -79,6 +83,17 @@ internal sealed class AddressRanges
         // Without an exact match, check the range that starts before the address.
         return at >= 0 || (~at + from > 0 && number <= _last[~at + from - 1]);
     }
+
+    /// <summary>True if it has any address of a range.</summary>
+    public bool Overlaps(UInt128 first, UInt128 last) => FindLastStartingBy(last) is >= 0 and var at && _last[at] >= first;
+
+    /// <summary>True if a range lies within one of its networks.</summary>
+    public bool Covers(UInt128 first, UInt128 last) => FindLastStartingBy(first) is >= 0 and var at && _last[at] >= last;
+
+    private int FindLastStartingBy(UInt128 number) => _first.AsSpan().BinarySearch(number) is var at && at >= 0 ? at : ~at - 1;
+
+    private static (UInt128[] First, UInt128[] Last) ToRanges(IPNetwork[] list) =>
+        (Array.ConvertAll(list, network => Range(network).First), Array.ConvertAll(list, network => Range(network).Last));
 
     private static (UInt128 First, UInt128 Last) Range(IPNetwork network)
     {

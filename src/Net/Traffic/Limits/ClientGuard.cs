@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using HaActors.Net.Model;
 
 namespace HaActors.Net.Traffic.Limits;
@@ -33,7 +34,15 @@ public sealed class ClientGuard
     /// <summary>True if the client is currently banned.</summary>
     /// <param name="address">4 or 16 bytes.</param>
     internal bool IsBanned(ReadOnlySpan<byte> address) =>
-        (_lists.Banned.Contains(address) || Bans.Contains(address)) && !IsAllowed(address);
+        (_lists.Banned.Contains(address) || Bans.Contains(address) || FindCopy(address, isAbsent: false) is not null)
+        && !IsAllowed(address);
+
+    /// <summary>Returns the title of a downloaded list that bans the client, or null.</summary>
+    internal string? FindBanningList(ReadOnlySpan<byte> address) => FindCopy(address, isAbsent: false);
+
+    /// <summary>Returns the title of a downloaded list that might ban the client, but has no copy. Otherwise null.</summary>
+    internal string? FindAbsentList(ReadOnlySpan<byte> address) =>
+        FindCopy(address, isAbsent: true) is { } title && !IsAllowed(address) ? title : null;
 
     /// <summary>True if a temporary ban ends the client's open connections to a frontend.</summary>
     internal bool Disconnects(ReadOnlySpan<byte> address, string frontend) => Bans.Contains(address, frontend) && !IsAllowed(address);
@@ -42,6 +51,17 @@ public sealed class ClientGuard
     internal bool IsAllowed(ReadOnlySpan<byte> address) => _lists.Allowed.Contains(address);
 
     internal bool IsTrustedProxy(ReadOnlySpan<byte> address) => _lists.TrustedProxies.Contains(address);
+
+    private string? FindCopy(ReadOnlySpan<byte> address, bool isAbsent)
+    {
+        foreach (var (copy, networks) in _lists.Copies)
+        {
+            if (copy.IsAbsent == isAbsent && networks.Contains(address))
+                return copy.Title;
+        }
+
+        return null;
+    }
 
     private sealed class AddressLists(ClientLists source)
     {
@@ -52,5 +72,8 @@ public sealed class ClientGuard
         public AddressRanges TrustedProxies { get; } = new(source.TrustedProxies);
 
         public AddressRanges Banned { get; } = AddressRanges.Of(source.Banned);
+
+        public (BannedCopy Copy, AddressRanges Networks)[] Copies { get; } =
+            [.. source.BannedCopies.Select(copy => (copy, NetworkLines.Compile(ImmutableCollectionsMarshal.AsArray(copy.Lines)!)))];
     }
 }

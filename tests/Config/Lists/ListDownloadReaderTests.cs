@@ -1,0 +1,62 @@
+using HaActors.Tests.Shared;
+
+namespace HaActors.Config.Tests.Lists;
+
+public sealed class ListDownloadReaderTests
+{
+    private const string Base = TestConfig.Node + TestConfig.App + "ha.frontends.www { bind = \"*:81\", mode = http, backend = app }\n";
+    private const string Entry = "ha.clients.banned = [\"list:x\"], ha.lists.x.url = \"https://a.test/x\"\n";
+
+    [Fact]
+    public void Url_takes_the_options_of_its_entry_or_the_defaults_and_is_no_file_of_a_revision()
+    {
+        var read = TestConfig.Text(Base + Entry + """
+            ha.list-defaults.interval = 2h
+            ha.lists.x { optional = on, headers = ["X-Key: 12345"] }
+            ha.clients.allowed = ["https://a.test/x", "https://a.test/y?key=12345"]
+            """);
+
+        var lists = read.Settings!.Services.Downloads;
+        Assert.Equal([("x", true, 2, 2.0), ("https://a.test/y", false, 1, 2.0)],
+            lists.Select(list => (list.Name, list.IsOptional, list.Sources.Length, list.Interval.TotalHours)));
+        Assert.Empty(read.Files);
+        Assert.DoesNotContain(Secrets.Hide(read.Written), value => value.Value.Contains("12345"));
+    }
+
+    [Theory]
+    [InlineData("deny if { src -f list:x }", true)]
+    [InlineData("deny unless { src -f list:x }", false)]
+    [InlineData("deny unless { path /a } or not { hdr(x) -f list:x }", true)]
+    [InlineData("allow if { src -f list:x }", false)]
+    [InlineData("allow unless { src -f list:x }", true)]
+    [InlineData("set-header X-A b if { src -f list:x }", false)]
+    public void List_blocks_if_its_match_leads_to_a_refusal(string rule, bool blocks)
+    {
+        var settings = TestConfig.ReadValid($"{Base}{Entry}ha.frontends.www.rules = [\"{rule}\"]").Services;
+
+        Assert.Equal(blocks, Assert.Single(settings.Frontends[0].Http!.Rules[0].When!.ListDownloads()).Blocks);
+    }
+
+    [Theory]
+    [InlineData("ha.clients.banned = [\"http://a.test/x\"]", "HTTPS URL")]
+    [InlineData("ha.clients.banned = [\"https://user:pass@a.test/x\"]", "without spaces or a login")]
+    [InlineData("ha.frontends.www.rules = [\"deny if { path -f http://a.test/x }\"]", "only with HTTPS")]
+    [InlineData("ha.frontends.www.rules = [\"deny if { status -f https://a.test/x }\"]", "only in response-rules")]
+    [InlineData("ha.userlists.u.file = \"https://a.test/x\"", "cannot be downloaded")]
+    [InlineData(Entry + "ha.clients.allowed = [\"list:y\"]", "must name an entry of ha.lists")]
+    [InlineData(Entry + "ha.lists.x.url = \"http://a.test/x\"", "begins with https://")]
+    [InlineData(Entry + "ha.lists.x.select = \"a[b\"", "must be a path")]
+    [InlineData(Entry + "ha.lists.x.headers = [\"Host: b.test\"]", "Name: value")]
+    [InlineData(Entry + "ha.lists.x.interval = 2d", "shorter than max-age")]
+    [InlineData(Entry + "ha.lists.y.url = \"https://a.test/x\"", "would share the copy")]
+    public void Invalid_setting_is_refused(string line, string rule) => Assert.Contains(rule, TestConfig.ReadSingleError(Base + line).Rule);
+
+    [Fact]
+    public void Unused_entry_gets_a_warning_and_no_download()
+    {
+        var read = TestConfig.Text(Base + "ha.lists.x.url = \"https://a.test/x\"");
+
+        Assert.Empty(read.Settings!.Services.Downloads);
+        Assert.Contains(read.Warnings, warning => warning.StartsWith("ha.lists.x is not downloaded", StringComparison.Ordinal));
+    }
+}
