@@ -46,8 +46,9 @@ internal sealed partial class HowToSite : IDisposable
         Install(_ca.Issue("mail.example.com"), "/etc/haactors", "fullchain.pem", "fullchain.pem.key");
         File.WriteAllText(Relocate("/etc/haactors/users"), "alice:" + Shell.Run("openssl", "passwd", "-6", "secret"));
         File.WriteAllText(Relocate("/etc/haactors/maintenance.html"), "<h1>Back soon</h1>\n");
-        var redirects = HowToPage.All.Single(page => page.Name == "route-requests").Blocks("text").Single();
-        File.WriteAllText(Relocate("/etc/haactors/moved.map"), redirects);
+        var maps = HowToPage.All.Single(page => page.Name == "route-requests").Blocks("text");
+        foreach (var (entries, name) in maps.Zip(["moved.map", "tenants.map"]))
+            File.WriteAllText(Relocate($"/etc/haactors/{name}"), entries);
         // The default certificates replace those from a public CA.
         _node.Environment.Add($"SSL_CERT_FILE={_ca.CaFile}");
         File.WriteAllText(_node.Config, $"""
