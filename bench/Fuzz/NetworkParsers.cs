@@ -6,6 +6,6 @@ internal static class NetworkParsers
     public static IEnumerable<FuzzTarget> All =>
     [
         .. WireParsers.All, .. PeerFrameParsers.All, .. HttpParsers.All, .. HeaderParsers.All, .. LoginParsers.All,
-        .. LmtpParsers.All, ControlStreamParser.Target,
+        .. LmtpParsers.All, .. TokenParsers.All, ControlStreamParser.Target,
     ];
 }

@@ -47,7 +47,7 @@ internal sealed class Contender : IDisposable
     public static Contender? StartEarlier(Workspace workspace, int cores) => workspace.EarlierCluster is { } cluster
         ? StartNodes(
             workspace, cluster, BenchNetwork.EarlierVip, cores,
-            AllServicesBut(Service.Php, Service.PhpUnix, Service.CompressedFiles, Service.List))
+            AllServicesBut(Service.Php, Service.PhpUnix, Service.CompressedFiles, Service.List, Service.Jwt))
         : null;
 
     public static Contender StartHaProxy(Workspace workspace, int cores = 1)
@@ -62,7 +62,7 @@ internal sealed class Contender : IDisposable
     {
         var first = NextPeerEndpoint();
         var file = workspace.WriteFile("nginx.conf", new ContenderConfigs(workspace, first, 1).Nginx);
-        var services = AllServicesBut(Service.Limited, Service.List);
+        var services = AllServicesBut(Service.Limited, Service.List, Service.Jwt);
         return StartPeer(workspace, NginxName, first, 1, services, "nginx", "-p", workspace.Folder, "-c", file);
     }
 

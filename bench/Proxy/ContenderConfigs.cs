@@ -134,6 +134,15 @@ internal sealed class ContenderConfigs(Workspace workspace, IPEndPoint first, in
             bind {{AddressOf(Service.List)}}
             http-request deny if { hdr_reg(User-Agent) -i -f {{workspace.BotList}} }
         {{FormatHaProxyServers()}}
+        listen jwt
+            bind {{AddressOf(Service.Jwt)}}
+            http-request set-var(txn.token) http_auth_bearer
+            http-request set-var(txn.now) date
+            http-request deny deny_status 401 unless { var(txn.token),jwt_verify(RS256,"{{workspace.Tokens.KeyFile}}") -m int 1 }
+            http-request deny deny_status 401 unless { var(txn.token),jwt_payload_query('$.iss') -m str {{BenchTokens.Issuer}} }
+            http-request deny deny_status 401 unless { var(txn.token),jwt_payload_query('$.aud') -m str shop }
+            http-request deny deny_status 401 unless { var(txn.token),jwt_payload_query('$.exp','int'),sub(txn.now) -m int gt 0 }
+        {{FormatHaProxyServers()}}
         listen site
             bind {{AddressOf(Service.Site)}} ssl crt {{workspace.Certificate}} alpn h2,http/1.1
             log stdout format raw local0
@@ -252,6 +261,10 @@ internal sealed class ContenderConfigs(Workspace workspace, IPEndPoint first, in
           list {
             bind = "{{AddressOf(Service.List)}}", {{NodeHttp}}, backend = web
             rules = ["deny if { hdr-reg(User-Agent) -i -f {{workspace.BotList}} }"]
+          }
+          jwt {
+            bind = "{{AddressOf(Service.Jwt)}}", {{NodeHttp}}, backend = web
+            rules = ["jwt issuer {{BenchTokens.Issuer}} audience shop keys {{workspace.Tokens.KeyFile}}"]
           }
         }
         ha.backends.compressed { root = "{{workspace.Files}}", compression { algo = [br, gzip], type = [text/] } }

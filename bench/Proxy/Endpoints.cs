@@ -47,6 +47,9 @@ internal enum Service
 
     /// <summary>Tests User-Agent against a list of regular expressions.</summary>
     List,
+
+    /// <summary>Requires a JSON Web Token.</summary>
+    Jwt,
 }
 
 /// <summary>The benchmark's servers. The ports are fixed, because the benchmark has its own network.</summary>

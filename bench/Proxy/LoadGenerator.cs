@@ -86,21 +86,28 @@ internal sealed partial class LoadGenerator(Workspace workspace)
             return RunClient(scenario, proxy, seconds, 1, rate: 0, wrapper).Single().Run with { Latencies = [] };
         BenchNetwork.SetCongestionControl(proxy.Host, scenario.CongestionControl);
         var url = $"{(scenario.UsesTls ? "https" : "http")}://{proxy.EndpointOf(scenario.Service)}{scenario.Path}";
+        var lua = scenario.Tokens > 0 ? workspace.Tokens.FormatScript(scenario.Tokens, proxy.Name) : FormatUrlScript(scenario);
         var packetsBefore = proxy.ReadSentPackets();
         var clock = proxy.Processes.StartCpuClock();
-        var requests = scenario.Streams > 0 ? RunH2load(scenario, url, seconds, wrapper) : RunWrk(scenario, url, seconds, wrapper);
+        var requests = scenario.Streams > 0 ? RunH2load(scenario, url, seconds, wrapper) : RunWrk(scenario, url, lua, seconds, wrapper);
+        if (scenario.Tokens > 0)
+            workspace.Tokens.Skip(scenario.Tokens, proxy.Name, requests + (2 * scenario.Connections));
         return PerRequest(requests, seconds, clock().All, proxy.ReadSentPackets() - packetsBefore);
     }
 
     private static RunResult PerRequest(double requests, int seconds, TimeSpan cpu, long packets) =>
         new(cpu.TotalMicroseconds / requests, requests / seconds, packets / requests, []);
 
-    private long RunWrk(Scenario scenario, string url, int seconds, string[] wrapper)
+    private static string? FormatUrlScript(Scenario scenario)
+    {
+        var urlCount = scenario.Path == EverydayContent.ManyFiles ? EverydayContent.FileCount : int.MaxValue;
+        return scenario.VariesUrl ? $"URL_COUNT = {urlCount}\nFIRST = {Random.Shared.Next(urlCount)}\n{VaryingUrls}" : null;
+    }
+
+    private long RunWrk(Scenario scenario, string url, string? lua, int seconds, string[] wrapper)
     {
         string[] close = scenario.Reconnects ? ["-H", "Connection: close"] : [];
-        var urlCount = scenario.Path == EverydayContent.ManyFiles ? EverydayContent.FileCount : int.MaxValue;
-        var lua = $"URL_COUNT = {urlCount}\nFIRST = {Random.Shared.Next(urlCount)}\n{VaryingUrls}";
-        string[] script = scenario.VariesUrl ? ["-s", workspace.WriteFile("urls.lua", lua)] : [];
+        string[] script = lua is null ? [] : ["-s", workspace.WriteFile("requests.lua", lua)];
         string[] options = ["-t1", $"-c{scenario.Connections}", $"-d{seconds}s", "--timeout=10s", .. close, .. script];
         var report = RunAndReadOutput([.. wrapper, "wrk", .. options, .. HeaderArguments(scenario), url]);
         // wrk prints its error counters only if there were errors, so a report without them means success.

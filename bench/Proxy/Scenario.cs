@@ -45,6 +45,8 @@ internal sealed record Scenario(string Name, Service Service, string Path = "/10
         new("many files", Service.CompressedFiles, EverydayContent.ManyFiles) { VariesUrl = true, Target = 3 },
         new("compressed file", Service.CompressedFiles, EverydayContent.Script) { Target = 0.2 },
         new("long list", Service.List) { Target = 1 },
+        new("jwt, 1000 recurring", Service.Jwt) { Tokens = 1000, IsOptional = true, Target = 0.5 },
+        new("jwt, all different", Service.Jwt) { Tokens = BenchTokens.MoreThanRemembered, IsOptional = true, Target = 1.2 },
         new("2 cores: tcp keep-alive", Service.Tcp) { Cores = 2, IsOptional = true, Target = 1 },
         new("2 cores: http 100 B", Service.Http) { Cores = 2, IsOptional = true },
         new("2 cores: http client close", Service.Http) { Reconnects = true, Cores = 2, IsOptional = true, Target = 1 },
@@ -61,6 +63,9 @@ internal sealed record Scenario(string Name, Service Service, string Path = "/10
 
     /// <summary>True if each request appends another number to the path, so that no lookup can be remembered. Only for wrk.</summary>
     public bool VariesUrl { get; init; }
+
+    /// <summary>The number of bearer tokens that the requests use in turn. Only for wrk.</summary>
+    public int Tokens { get; init; }
 
     public bool HasRelay { get; init; }
 

@@ -37,6 +37,7 @@ internal sealed class Workspace : IDisposable
         foreach (var (name, size) in new[] { ("1k", 1000), ("10k", 10_000), ("100k", 100_000), ("1m", 1_000_000) })
             File.WriteAllBytes(Path.Combine(Files, name), new byte[size]);
         BotList = WriteFile("bots", EverydayContent.List);
+        Tokens = new BenchTokens(Folder);
         Node = Path.Combine(programs, "haactors");
         _tls = new TlsDefaults();
         using var authority = new TestCa();
@@ -53,6 +54,8 @@ internal sealed class Workspace : IDisposable
     public string Files { get; }
 
     public string BotList { get; }
+
+    public BenchTokens Tokens { get; }
 
     public string NginxStreamDirective { get; }
 
@@ -101,6 +104,7 @@ internal sealed class Workspace : IDisposable
     {
         Cluster.Dispose();
         EarlierCluster?.Dispose();
+        Tokens.Dispose();
         _tls.Dispose();
         Directory.Delete(Folder, recursive: true);
     }

@@ -243,6 +243,9 @@ internal static class NodeActors
                 .Receives<ClusterSnapshot>();
         }
 
+        yield return new ChildSpec("key-sets", settings => KeySetActor.Props(Replication(settings), services.KeySets))
+            .Receives<ClusterSnapshot>();
+
         yield return new ChildSpec("templates", settings => TemplateActor.Props(Replication(settings), services.Templates))
             .Receives<ClusterSnapshot>();
 

@@ -106,6 +106,9 @@ public sealed record NodeServices(
     /// </summary>
     public TemplateRegistry Templates { get; init; } = new(Time);
 
+    /// <summary>The downloaded keys of <c>jwt</c>.</summary>
+    public KeySetTable KeySets { get; } = new();
+
     /// <summary>The last results of the discovery sources.</summary>
     public DiscoveredServers Discovered { get; init; } = new();
 

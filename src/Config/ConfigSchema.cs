@@ -88,7 +88,8 @@ internal static class ConfigSchema
     /// <summary>True if the key decides which clients or requests are admitted.</summary>
     public static bool ControlsAccess(string[] path) => path is not ["ha", "vips", ..]
         && (path is ["ha", "clients" or "userlists" or "lists", ..] or [.., "acls", _] or [.., "limits", _, _] or [.., "connection-rules"]
-            || SiteKeys.Find(path[^1])?.Has(KeyTraits.Access) == true);
+            || SiteKeys.Find(path[^1])?.Has(KeyTraits.Access) == true
+            || path is ["ha", "sites" or "site-defaults", ..] and ([.., "jwt", _] or [.., "jwt", "claims", _]));
 
     /// <summary>Returns the kind of the entry that has exactly this path, or null.</summary>
     public static EntryKind? KindOf(string[] path) =>

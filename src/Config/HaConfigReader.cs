@@ -298,6 +298,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         };
         services = new ComputedBackends(services, tcpServices.Select(service => service.BackendName), root, reading).Bind();
         services = IdentityHeaders.CopyToBackends(new SiteBinder(services, withSites, interfaces, reading).Bind(sites));
+        services = new LoginLimits(services, root, reading).Bind();
         services = MailboxReader.Add(new ServiceBinder(services, interfaces).Bind(tcpServices), ha);
         DatabaseRoles.Validate(tcpServices, services, root, reading);
         services = SubmissionChecks.Mark(services);
@@ -341,7 +342,6 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         UnguardedNames.Check(services, root, reading);
         reading.Warnings.UnionWith(RuleNotes.FindWarnings(services));
         reading.Warnings.UnionWith(AbandonWarnings.Find(asWritten, services));
-        reading.Warnings.UnionWith(LoginLimits.FindWarnings(services));
         reading.Warnings.UnionWith(PatternMemory.FindWarnings(services));
         reading.Warnings.UnionWith(InternalPaths.FindWarnings(services));
         PlainHttpCheck.Run(sites, services, reading);

@@ -19,6 +19,7 @@ using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Http;
 using HaActors.Proxy.Http2;
 using HaActors.Proxy.Http2.FlowControl;
+using HaActors.Proxy.Jwt;
 using HaActors.Proxy.Limits;
 using HaActors.Proxy.Listening;
 using HaActors.Proxy.Listings;
@@ -94,6 +95,7 @@ public sealed partial class DataPlane : IDisposable
             Windows = Http2Memory,
             Violations = _violations,
             Certificates = Certificates,
+            KeySets = KeySets,
             Faults = Faults,
             Broker = broker,
         };
@@ -121,6 +123,8 @@ public sealed partial class DataPlane : IDisposable
     public LimitRegistry Limits => _frontends.Limits;
 
     internal ChangedLists Lists => field ??= new ChangedLists(Loops, RunOnEveryLoop);
+
+    internal DownloadedKeys KeySets { get; } = new();
 
     internal ClientCounters Clients => new(Limits);
 

@@ -13,6 +13,7 @@ using HaActors.Proxy.Http;
 using HaActors.Proxy.Http2;
 using HaActors.Proxy.Http2.FlowControl;
 using HaActors.Proxy.Http3;
+using HaActors.Proxy.Jwt;
 using HaActors.Proxy.Limits;
 using HaActors.Proxy.Listings;
 using HaActors.Proxy.Log;
@@ -42,6 +43,8 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
 
     public LimitRegistry Limits { get; } = new();
 
+    public DownloadedKeys KeySets { get; init; } = new();
+
     public FaultQueue Faults { get; init; } = new();
 
     public BrokerClient? Broker { get; init; }
@@ -63,6 +66,7 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
         loop.Layers.Add(new SharedCompressors());
         loop.Layers.Add(new ZstandardPool(budget.Memory / budget.Loops));
         loop.Layers.Add(new PasswordChecks(loop));
+        loop.Layers.Add(new TokenChecks(loop, KeySets));
         loop.Layers.Add(new StreamAccess());
         loop.Layers.Add(new RuleEnvironment(loop.Memory, RouteRules.Source)
         {

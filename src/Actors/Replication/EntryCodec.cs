@@ -60,6 +60,7 @@ internal static class EntryCodec<TEntry>
 [JsonSerializable(typeof(DiscoveredList))]
 [JsonSerializable(typeof(PurgeEntry))]
 [JsonSerializable(typeof(StickEntry))]
+[JsonSerializable(typeof(KeySet))]
 [JsonSerializable(typeof(TemplateAssignment))]
 [JsonSerializable(typeof(SharedTicketKey))]
 [JsonSerializable(typeof(AcmeEntry))]

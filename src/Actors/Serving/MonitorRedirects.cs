@@ -50,7 +50,7 @@ internal sealed class MonitorRedirects(ServiceMap map, SiteSettings site)
 
     private static IEnumerable<object?> ListLogins(BackendSettings backend) =>
     [
-        backend.Http.Route?.Login, backend.Http.Route?.Users,
+        backend.Http.Route?.Login, backend.Http.Route?.Users, backend.Http.Route?.Token,
         .. backend.Http.Rules.Where(rule => rule.Action.IsLogin),
     ];
 

@@ -14,7 +14,7 @@ internal static class PageChecks
 
     /// <summary>False if a visitor's request gets a host name or headers that the probe lacks, so that only the probe may fail.</summary>
     public static bool ResemblesVisit(BackendSettings backend) =>
-        backend is { Site: { } site, Http: { Route: { Login: null, Users: null }, Rules.IsEmpty: true } } && !site.Contains('*');
+        backend is { Site: { } site, Http: { Route.HasLogin: false, Rules.IsEmpty: true } } && !site.Contains('*');
 
     public static bool ProbesHomePage(BackendSettings backend) => backend.Check?.Probe is not HttpProbeSettings { Uri.Text: not "/" };
 

@@ -106,6 +106,8 @@ internal sealed partial record ActionSyntax(string[] Words, RuleKind Kind, Confi
         }
     }
 
+    public bool SkipsFile(string file) => Reading!.TrySkip(file);
+
     string IActionSyntax.ValidateHeader(string name, bool allowsHost) => ValidateHeader(name, allowsHost);
 
     string IActionSyntax.ValidatePrintable(string text) => ValidatePrintable(text);

@@ -41,6 +41,8 @@ internal static class EmptySiteKeys
     {
         ["ha", "site-defaults" or "service-defaults", _] or ["ha", "sites" or "services", _, _] => SiteKeys.Find(path[^1]),
         ["ha", "sites", _, "paths", _, var key] => SiteKeys.Find(key),
+        ["ha", "sites" or "site-defaults", .., "jwt", "scopes"] or ["ha", "sites" or "site-defaults", .., "jwt", "claims", _] =>
+            SiteKeys.Find("jwt"),
         _ => null,
     };
 }

@@ -36,7 +36,7 @@ internal static class PlainHttpCheck
                 reading.Fail(key, $"would serve {guarded} without the client certificate that it requires; write {Key} = on in {name}");
             if (plain.Http.Rules.Any(IsLogin) || site.Settings.Backends.Select(backends.GetValueOrDefault).Any(HasLogin))
             {
-                reading.Warnings.Add($"{key.Path}: {name} has a password or forward-auth, whose credentials clients can now send "
+                reading.Warnings.Add($"{key.Path}: {name} has a password, jwt or forward-auth, whose credentials clients can now send "
                     + $"unencrypted. Move the protected paths to another site ({key.Source})");
             }
 
@@ -51,7 +51,7 @@ internal static class PlainHttpCheck
     private static bool IsLogin(HttpRule rule) => rule.Action.IsLogin;
 
     private static bool HasLogin(HttpPoolSettings? backend) =>
-        backend is not null && (backend.Route is { Users: not null } or { Login: not null } || backend.Rules.Any(IsLogin));
+        backend is not null && (backend.Route is { HasLogin: true } || backend.Rules.Any(IsLogin));
 
     private static IEnumerable<string> ListGuards(FrontendSettings frontend) =>
         from rule in frontend.Http!.Rules

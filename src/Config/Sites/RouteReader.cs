@@ -126,6 +126,8 @@ internal sealed partial class RouteReader(
             Allowed = NetworkListReader.ReadAccessList(section, "allow"),
             Denied = ReadDenied(),
             Login = TargetReader.ReadLogin(section, out var loginBackend),
+            Token = JwtReader.Read(section, defaults, Levels.Select(level => level.Block)),
+            LogFields = LogFieldReader.Read(InheritBlock("log-fields", defaults), section.Reading),
             RequestHeaders = ReadHeaders(InheritBlock("request-headers", defaults)),
             Response = Target == "respond" ? TargetReader.ReadResponse(section) : null,
             Users = passwordFile is null ? null : UserListReader.ReadPasswordFile(section.Reading, passwordFile),
@@ -176,7 +178,8 @@ internal sealed partial class RouteReader(
         };
     }
 
-    public static bool IsEmpty(ConfigValue? value) => value is ConfigList { Items.IsEmpty: true } or ConfigScalar { Text: "" };
+    public static bool IsEmpty(ConfigValue? value) =>
+        value is ConfigList { Items.IsEmpty: true } or ConfigScalar { Text: "" } || JwtReader.IsOff(value);
 
     /// <summary>A list adds to the inherited one. Only an empty list lifts that.</summary>
     private ImmutableArray<NetworkList> ReadDenied()

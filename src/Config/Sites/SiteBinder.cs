@@ -37,9 +37,8 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
     private SiteSettings BindBackends(Site site)
     {
         var frontend = services.Frontends.FirstOrDefault(each => each.Name == site.Settings.Frontend);
-        var logins = site.Routes.Select(route => route.Settings.Login).OfType<HttpAction>().Select(each => new HttpRule(null, each));
-        var identities = site.Routes.SelectMany(route => _backends[route.Path.Backend].Http.Rules).Concat(logins)
-            .SelectMany(rule => rule.IdentityHeaders()).Distinct().ToList();
+        var identities = site.Routes.SelectMany(route => _backends[route.Path.Backend].Http.ListActions())
+            .SelectMany(action => new HttpRule(null, action).IdentityHeaders()).Distinct().ToList();
         var internalRoots = InternalPaths.ListRoots(site.Settings.Backends.Select(name => _backends[name]));
         if (internalRoots.Count > 0)
             identities.AddRange(InternalPaths.ReservedHeaders);

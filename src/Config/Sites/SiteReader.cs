@@ -16,6 +16,7 @@ internal static class SiteReader
         if (defaults.Find("backend") is ConfigObject)
             defaults.GetSection("backend").Find("server-failover");
         CorsReader.ReadBlock(defaults.GetSection("cors"));
+        JwtReader.CheckDefaults(defaults);
         defaults.RejectUnknownKeys();
 
         var sites = new List<Site>();

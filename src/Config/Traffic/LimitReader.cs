@@ -124,7 +124,13 @@ internal static class LimitReader
     }
 
     private static LimitSettings? ReadThreshold(ConfigScalar line, AclReader acls) =>
-        acls.Parse(line, _ => ParseThreshold([.. RuleTokenizer.Split(line.Text)!]));
+        acls.Parse(line, _ =>
+        {
+            List<string> words = [.. RuleTokenizer.Split(line.Text)!];
+            var text = string.Join(' ', words);
+            var isOptional = words.Remove("optional");
+            return ParseThreshold([.. words]) with { IsOptional = isOptional, Text = text };
+        });
 
     private static LimitSettings ParseThreshold(string[] words)
     {
@@ -136,15 +142,15 @@ internal static class LimitReader
         var (number, period) = count == LimitCount.OpenConnections ? (threshold, TimeSpan.Zero)
             : threshold.Split('/') is [var amount, var time] ? (amount, RuleTokenizer.ParsePeriod(time))
             : throw new FormatException(OverSyntaxMessage);
-        return new LimitSettings("", key, count, ParseNumber(number), period, new LimitAction.Log()) { Text = string.Join(' ', words) };
+        return new LimitSettings("", key, count, ParseNumber(number), period, new LimitAction.Log());
     }
 
     private static LimitKey? ParseTextKey(string[] words)
     {
         if (KeySyntax.Parse(words, RuleKind.Request) is not { } text)
             return null;
-        return new TextKey(text).Format.Scope >= ValueScope.Rules
-            ? throw new FormatException("var and auth_user: not available, because limits apply before all rules; use a track rule")
+        return new TextKey(text).Format.Values.Any(value => value is { Scope: >= ValueScope.Rules, Login: LoginKinds.None })
+            ? throw new FormatException("var: not available, because limits apply before all rules; use a track rule")
             : new LimitKey(StickKey.Text, text);
     }
 

@@ -217,7 +217,7 @@ internal sealed class BackendValidator(ConfigValidationContext context)
             ];
             foreach (var key in httpKeys.Where(key => context.IsSetExplicitly(PathOf(backend, key)) && !HttpFrontendsOf(backend).Any()))
                 context.Fail(PathOf(backend, key), "…", $"needs mode = http; frontend {frontend.Name} has mode tcp");
-            if (backend.Http.Route is { Users: not null } or { Allowed: not null } or { Login: not null } or { Denied.IsEmpty: false }
+            if (backend.Http.Route is { HasLogin: true } or { Allowed: not null } or { Denied.IsEmpty: false }
                 || backend.Http.Rules.Any(rule => rule.Action.IsLogin))
             {
                 context.Fail(PathOf(backend, "rules"), "…", $"frontend {frontend.Name} has mode tcp and would bypass the authentication");

@@ -10,7 +10,7 @@ internal sealed class EmptyGuards(ConfigReadContext reading)
 {
     private const string Allow = "allow";
 
-    private static readonly string[] SiteGuards = [Allow, "password-file", "forward-auth"];
+    private static readonly string[] SiteGuards = [Allow, "password-file", "forward-auth", "jwt"];
 
     /// <summary>Checks a revision's text. Its stored values lack the keys whose optional variable was unset.</summary>
     public static IEnumerable<ConfigError> Find(ConfigText text)

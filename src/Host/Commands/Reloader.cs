@@ -100,6 +100,9 @@ internal sealed partial class Reloader
     /// <summary>Reconfigures the admin listeners. Returns null on success, otherwise an error message.</summary>
     public Func<AdminSettings, string?> ConfigureAdmin { private get; set; } = _ => null;
 
+    /// <summary>Downloads the keys of <c>jwt</c> that a change adds. Returns an error for each source that fails.</summary>
+    public Func<NodeConfiguration, Task<string[]>> LoadNewKeysAsync { get; set; } = _ => Task.FromResult<string[]>([]);
+
     /// <summary>Lists the UDP ports that the proxy holds.</summary>
     public Func<IEnumerable<int>> ListQuicPorts { private get; set; } = () => [];
 
@@ -272,6 +275,10 @@ internal sealed partial class Reloader
 
         if (_apply is not { } apply)
             return _hasStarted ? Rejoining : Starting;
+
+        // A rollout has loaded the keys of its revision. A node follows a committed one even during the provider's outage.
+        if (read.Overlay?.Id == _loaded.Overlay?.Id && await LoadNewKeysAsync(next.Services) is [_, ..] keyErrors)
+            return CreateRejection(keyErrors);
 
         GuardianMessages.Reconfigured outcome;
         try

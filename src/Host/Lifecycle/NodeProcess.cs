@@ -143,6 +143,8 @@ internal static partial class NodeProcess
             state.Attach(services.HealthStates);
             state.Attach(services.Alerts);
             state.Attach(services.Incidents);
+            state.Attach(services.KeySets);
+            using var keySets = KeySetWiring.Connect(services, proxy, reloader, logs.CreateLogger("jwt"));
             services.LocalStatus.Requests.Resume(services.Incidents.Read());
             var parts = new NodeParts(reloader, services, proxy, forwarding, bans, tracks, state, names);
             if (inherited is not null)

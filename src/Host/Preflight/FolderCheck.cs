@@ -99,7 +99,7 @@ internal sealed class FolderCheck(NodeConfiguration services)
         // The longest path has inherited from the others.
         return entries.Where(each => each.Pattern is not null).Concat(entries.Where(each => each.Pattern is null).Take(1))
             .Select(each => _backends[each.Backend])
-            .All(backend => backend.Route is { Users: null, Allowed: null, Login: null }
+            .All(backend => backend.Route is { HasLogin: false, Allowed: null }
                 && backend.Rules.Length <= _backends[site.Id].Rules.Length);
     }
 }

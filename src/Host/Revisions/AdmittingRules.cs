@@ -76,7 +76,7 @@ internal static partial class AdmittingRules
     private static bool? Admits(Match[] rule, Test test) => rule[0].Value.Replace('_', '-') switch
     {
         "allow" or "accept" => !test.IsNegated,
-        "deny" or "reject" or "basic-auth" or "forward-auth" or "redirect" or "track-src" => test.IsNegated,
+        "deny" or "reject" or "basic-auth" or "forward-auth" or "jwt" or "redirect" or "track-src" => test.IsNegated,
         "return" when !rule[1].Value.StartsWith('2') => test.IsNegated,
         _ => null,
     };

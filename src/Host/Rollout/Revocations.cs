@@ -86,6 +86,8 @@ internal sealed class Revocations(NodeConfiguration previous, NodeConfiguration 
             return false;
         if (LocksOut(old.Users, route.Users) || AddsRefusal(old.Login, route.Login) || AddsRefusal(old.Response, route.Response))
             return true;
+        if (AddsRefusal(old.Token, route.Token))
+            return true;
         if (route.Allowed is { } allowed && !_comparer.AreEqual(old.Allowed, allowed))
         {
             if (old.Allowed is null || !_coverage.Covers([allowed], [old.Allowed]))

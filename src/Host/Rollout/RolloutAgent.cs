@@ -274,6 +274,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         if (request.Coordinator.Name == current.Node.Name)
             RevisionException.ThrowIfAny(await reloader.Downloads.LoadNewAsync(next.Settings.Services));
         trial.Downloads = next.Settings.Services.Downloads;
+        RevisionException.ThrowIfAny(await reloader.LoadNewKeysAsync(next.Settings.Services));
         trial.Differences = FormatDiff(next);
         trial.MailClosures = await PredictClosuresAsync(next);
         trial.Served =

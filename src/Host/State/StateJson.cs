@@ -10,6 +10,7 @@ namespace HaActors.Host.State;
 [JsonSerializable(typeof(StoredAlerts))]
 [JsonSerializable(typeof(StoredDiscovery))]
 [JsonSerializable(typeof(StoredIncidents))]
+[JsonSerializable(typeof(StoredKeySets))]
 [JsonSerializable(typeof(StoredPrimaries))]
 [JsonSerializable(typeof(StoredVips))]
 internal sealed partial class StateJson : JsonSerializerContext;

@@ -11,6 +11,7 @@ using HaActors.Net.Names;
 using HaActors.Net.Native;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Status;
+using HaActors.Net.Traffic;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.State;
@@ -23,12 +24,12 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
     private const string MemberFile = Enrollment.FileName, PrimaryFile = "primaries.json", AlertFile = "alerts.json";
     private const string RootFile = "root-fingerprint", VipFile = "vips.json", IncidentFile = "incidents.json";
     private const string MailFile = "mailboxes.json", UndecidedFile = "undecided";
-    private const string AuthenticationFile = "authenticated";
+    private const string AuthenticationFile = "authenticated", KeySetFile = "key-sets.json";
 
     public static readonly string[] FileNames =
     [
         IntentFile, BanFile, DiscoveryFile, TemplateFile, MemberFile, PrimaryFile, AlertFile, RootFile, VipFile, IncidentFile, MailFile,
-        UndecidedFile, AuthenticationFile,
+        UndecidedFile, AuthenticationFile, KeySetFile,
     ];
 
     // Combines the frequent changes of discovery and name resolution into one write.
@@ -56,6 +57,7 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
         TryDecode(Path.Combine(folder, VipFile), new ServedVipFormat()),
         TryDecode(Path.Combine(folder, RootFile), new RootFingerprintFormat()),
         TryDecode(Path.Combine(folder, UndecidedFile), new UndecidedFormat()),
+        TryDecode(Path.Combine(folder, KeySetFile), new KeySetFormat()),
     }.OfType<string>();
 
     /// <summary>Reads the members before the node has a status. <see cref="Attach(MemberRoster)"/> reports an unreadable file.</summary>
@@ -181,6 +183,21 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
         {
             lock (reading)
                 _ = file.SaveAsync([.. health.StalePrimaries]);
+        };
+    }
+
+    public void Attach(KeySetTable keySets)
+    {
+        if (Open(KeySetFile, new KeySetFormat()) is not { } file)
+            return;
+        foreach (var set in file.Load() ?? [])
+            keySets.Merge(set);
+
+        var reading = new Lock();
+        keySets.Changed += changed =>
+        {
+            lock (reading)
+                _ = file.SaveAsync(keySets.ReadAll());
         };
     }
 

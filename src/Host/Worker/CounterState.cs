@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using HaActors.Net.Traffic;
+using HaActors.Proxy.Jwt;
 using HaActors.Proxy.Protocol;
 
 namespace HaActors.Host.Worker;
@@ -16,6 +17,9 @@ internal sealed class CounterState(ControlThread control, WorkerSet workers, Lis
 
     /// <inheritdoc cref="IDataPlane.CountersPushed"/>
     public event Action? Pushed;
+
+    /// <summary>Raised on the control thread for each key set for which the worker's requests wait.</summary>
+    public event Action<KeySetDemand>? KeysDemanded;
 
     public DataPlaneCounters Latest => _sum with { AgeSeconds = Stopwatch.GetElapsedTime(Volatile.Read(ref _receivedAt)).TotalSeconds };
 
@@ -56,6 +60,8 @@ internal sealed class CounterState(ControlThread control, WorkerSet workers, Lis
         Volatile.Write(ref _receivedAt, Stopwatch.GetTimestamp());
         Sum();
         Pushed?.Invoke();
+        foreach (var demand in report.Demands)
+            KeysDemanded?.Invoke(demand);
         return true;
     }
 

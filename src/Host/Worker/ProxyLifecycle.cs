@@ -44,6 +44,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         OldLoad = new OldWorkerLoad(control, Workers, Rates);
         Placement = new PlacementState(Workers);
         Flags = new FlagFileState(control, Workers);
+        KeySets = new WorkerKeySets(control, Workers);
         Listeners = new ListenerState(_options.Loops, inherited?.Listeners ?? [], logger);
         Lists = new RuntimeLists(request => Workers.Current?.Apply(request), SettingsFiles.ReadList, inherited?.Lists ?? []);
         Configuration = new ConfigurationState(Listeners, _broker.Grants, Lists);
@@ -76,6 +77,8 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
     public PlacementState Placement { get; }
 
     public FlagFileState Flags { get; }
+
+    public WorkerKeySets KeySets { get; }
 
     public StandbyBroker Standby { get; }
 
@@ -214,6 +217,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
     private void Replay(WorkerProcess worker)
     {
         Shared.Replay(worker);
+        KeySets.Replay(worker);
         Log.Replay(worker);
         worker.Send(new WorkerRequest.SetStopping(IsStopping));
         Flags.Replay(worker);

@@ -60,6 +60,6 @@ internal sealed class ReportReceiver(WorkerProcess worker, Func<WorkerReport, bo
         var report = JsonSerializer.Deserialize<WorkerReport>(channel.Receive(WorkerProcess.MaxReplyLength), WorkerJson.Untrusted)
             ?? throw new InvalidDataException("it is null");
         ReplyChecks.CheckCounters(report.Counters);
-        return new WorkerReport(_changes.Restore(report), report.Faults);
+        return new WorkerReport(_changes.Restore(report), report.Faults) { Demands = report.Demands };
     }
 }

@@ -9,6 +9,7 @@ using HaActors.Net.Steering.Flows;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Limits;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Jwt;
 using HaActors.Proxy.Matching;
 using HaActors.Proxy.Protocol;
 using Microsoft.Extensions.Logging;
@@ -75,6 +76,15 @@ public sealed class WorkerProxy : IDataPlane, IListAccess
         add => _proxy.Counters.Pushed += value;
         remove => _proxy.Counters.Pushed -= value;
     }
+
+    /// <inheritdoc cref="CounterState.KeysDemanded"/>
+    internal event Action<KeySetDemand>? KeysDemanded
+    {
+        add => _proxy.Counters.KeysDemanded += value;
+        remove => _proxy.Counters.KeysDemanded -= value;
+    }
+
+    internal WorkerKeySets KeySets => _proxy.KeySets;
 
     public DataPlaneCounters Counters => _proxy.Counters.Latest;
 

@@ -29,6 +29,18 @@ public enum ActionTraits
     RewritesPath = 128,
 }
 
+/// <summary>The kinds of credentials that logins verify.</summary>
+[Flags]
+public enum LoginKinds
+{
+    None = 0,
+    Password = 1,
+    Token = 2,
+
+    /// <summary>A login service has admitted the request.</summary>
+    Service = 4,
+}
+
 /// <summary>The action of a rule, as all layers see it. The proxy's folder <c>Actions</c> has one class for each.</summary>
 public abstract record HttpAction
 {
@@ -38,6 +50,11 @@ public abstract record HttpAction
     public bool Refuses => Has(ActionTraits.Blocks | ActionTraits.LogsIn);
 
     public bool IsLogin => Has(ActionTraits.LogsIn);
+
+    public virtual LoginKinds LoginKind => LoginKinds.None;
+
+    /// <summary>The keys that the node must download for it, or null.</summary>
+    public virtual KeySetSource? KeySource => null;
 
     /// <summary>True for a login whose list of users is empty.</summary>
     public virtual bool AdmitsNobody => false;

@@ -31,8 +31,9 @@ public sealed record HttpRule(HttpCondition? When, HttpAction Action)
     public IEnumerable<string> IdentityHeaders() =>
         Action.ListIdentityHeaders().Where(name => name.ToLowerInvariant() is not ("authorization" or "cookie" or "host"));
 
-    /// <summary>True if a template contains the authenticated user.</summary>
-    public static bool ContainsUser(string template) => template.Replace('-', '_').Contains("%[auth_user", StringComparison.Ordinal);
+    /// <summary>True if a template contains the authenticated user or a claim.</summary>
+    public static bool ContainsUser(string template) => template.Replace('-', '_').Contains("%[auth_user", StringComparison.Ordinal)
+        || template.Contains("%[jwt(", StringComparison.Ordinal);
 }
 
 /// <summary>A condition on a message.</summary>

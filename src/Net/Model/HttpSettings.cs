@@ -64,6 +64,9 @@ public sealed record HttpSettings : HttpRuleSettings
     /// <summary>The <see cref="HttpRule.IdentityHeaders"/> of other frontends that share a backend with this one.</summary>
     public ImmutableArray<string> SharedIdentityHeaders { get; init; } = [];
 
+    /// <summary>The identity headers of its rules, backends and sites. The log has only their verified values.</summary>
+    public ImmutableArray<string> LoginHeaders { get; init; } = [];
+
     /// <summary>
     /// The sites, which select the backend before any rule. <see cref="SiteSettings.PlainFrontend"/> redirects to those that use TLS.
     /// </summary>
@@ -101,6 +104,10 @@ public sealed record HttpPoolSettings : HttpRuleSettings
 
     /// <summary>Null unless the backend belongs to a site.</summary>
     public RouteSettings? Route { get; init; }
+
+    /// <summary>Lists the actions of the request rules, and those of <c>jwt</c> and <c>forward-auth</c>.</summary>
+    public IEnumerable<HttpAction> ListActions() =>
+        Rules.Select(rule => rule.Action).Append(Route?.Token).Append(Route?.Login).OfType<HttpAction>();
 
     /// <summary>The response cache, or null.</summary>
     public CacheSettings? Cache { get; init; }

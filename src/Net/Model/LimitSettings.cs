@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 
 namespace HaActors.Net.Model;
@@ -31,6 +32,12 @@ public sealed record LimitSettings(string Name, LimitKey Key, LimitCount Count, 
     /// <summary>True if a request that any limit refuses is not counted, as in nginx. Only for limits on requests.</summary>
     public bool CountsOnlyAdmitted { get; init; }
 
+    /// <summary>Null unless the key has a verified identity. The limit then counts after the login.</summary>
+    public LimitLogin? Login { get; init; }
+
+    /// <summary>With <see cref="Login"/>: true to admit a request whose login has not supplied the identity, without counting it.</summary>
+    public bool IsOptional { get; init; }
+
     /// <summary>True if the limit counts only the requests of the site whose <see cref="SiteSettings.Id"/> is its name.</summary>
     public bool IsOfSite { get; init; }
 
@@ -46,6 +53,11 @@ public sealed record LimitSettings(string Name, LimitKey Key, LimitCount Count, 
     /// <summary>Whether the limit requires mode http.</summary>
     public bool NeedsHttp => Count is LimitCount.Requests or LimitCount.Errors || Key.On != StickKey.Source || Then is LimitAction.Deny;
 }
+
+/// <summary>The identity in the key of a limit.</summary>
+/// <param name="Kinds">The limit applies to the requests that have passed one of these.</param>
+/// <param name="Values">The templates of the key's verified parts, such as <c>%[jwt(sub)]</c>.</param>
+public sealed record LimitLogin(LoginKinds Kinds, ImmutableArray<string> Values);
 
 /// <summary>What identifies a source.</summary>
 /// <param name="Name">The header or cookie name, or the key's text; empty with <see cref="StickKey.Source"/>.</param>

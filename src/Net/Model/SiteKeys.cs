@@ -33,6 +33,7 @@ public static class SiteKeys
         new("deny", Set, Anywhere, AddsUp, Access) { Guard = GuardKinds.Deny },
         new("allow", Set, Anywhere, PerRequest, Access) { Guard = GuardKinds.Allow },
         new("password-file", Value, Anywhere, PerRequest, Access) { Guard = GuardKinds.Password },
+        new("jwt", Block, Anywhere, PerRequest, Access) { Guard = GuardKinds.Token },
         new("forward-auth", Url, Anywhere, PerRequest, Access) { Guard = GuardKinds.Login },
         new("forward-auth-headers", Set, Anywhere, PerRequest, Restricts),
         new("rate-limit", Value, Anywhere, AddsUp, Access),
@@ -42,6 +43,7 @@ public static class SiteKeys
         new("headers", Headers, Anywhere, PerRequest),
         new("cors", Block, Anywhere, PerRequest),
         new("log", Value, Anywhere, PerRequest),
+        new("log-fields", Block, Anywhere, AddsUp),
         new("compress", Value, Anywhere, PerBackend),
         new("backend", Block, Anywhere, PerTarget, OwnPool),
 

@@ -168,17 +168,18 @@ public enum GuardKinds
     Deny = 1,
     Allow = 2,
     Password = 4,
-    Login = 8,
-    Rules = 16,
+    Token = 8,
+    Login = 16,
+    Rules = 32,
 
     /// <summary><c>respond</c> or <c>internal</c>.</summary>
-    Response = 32,
+    Response = 64,
 
     /// <summary><c>backend.rules</c>.</summary>
-    BackendRules = 64,
+    BackendRules = 128,
 
     /// <summary>The rules in <c>ha.backends</c> under the name of the entry's backend.</summary>
-    NamedRules = 128,
+    NamedRules = 256,
 }
 
 /// <summary>The backend that replaces that of a <see cref="SitePath"/> if another entry changes its settings.</summary>
@@ -238,6 +239,15 @@ public sealed record RouteSettings(RouteTarget Target)
 
     /// <summary>The login service that must admit each request, or null.</summary>
     public HttpAction? Login { get; init; }
+
+    /// <summary>Verifies the token that each request must have, or null.</summary>
+    public HttpAction? Token { get; init; }
+
+    /// <summary>True if an access key requires credentials.</summary>
+    public bool HasLogin => Users is not null || Token is not null || Login is not null;
+
+    /// <summary>Including those of the enclosing levels.</summary>
+    public ImmutableArray<LogFieldSettings> LogFields { get; init; } = [];
 
     /// <summary>The headers to set on requests, before the site's rules.</summary>
     public ImmutableArray<RouteHeader> RequestHeaders { get; init; } = [];

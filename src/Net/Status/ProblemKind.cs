@@ -38,6 +38,12 @@ public enum ProblemKind
 
     /// <summary>The listing of a folder is overdue. Subject: the folder's path. The node still serves.</summary>
     Listing,
+
+    /// <summary>The node has no keys for the tokens of a source, so its clients get 503. Subject: the source's URL.</summary>
+    JwtKeys,
+
+    /// <summary>The download of a source's keys fails, and the stored ones apply. Subject: the source's URL.</summary>
+    JwtDownload,
     DiscoveryEmpty,
     Discovery,
     CheckLogin,

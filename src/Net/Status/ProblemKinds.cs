@@ -82,6 +82,8 @@ public static class ProblemKinds
             Timing = AlertTiming.Slow,
             PublicText = "the listing of a folder hangs or is slow. Check its disk or mount.",
         },
+        new(ProblemKind.JwtKeys) { BlocksClients = true },
+        new(ProblemKind.JwtDownload) { Timing = AlertTiming.Slow },
         new(ProblemKind.DiscoveryEmpty, "discovery show", SubjectKind.Backend) { BlocksClients = true },
         new(ProblemKind.Discovery, "discovery show", SubjectKind.Backend),
         new(ProblemKind.CheckLogin, "health show", SubjectKind.Backend),

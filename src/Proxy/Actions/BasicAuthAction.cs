@@ -22,26 +22,28 @@ public sealed record BasicAuthAction(UserList Users, string Realm) : LoginAction
 
     public override bool AdmitsNobody => Users.Hashes.Count == 0;
 
+    public override LoginKinds LoginKind => LoginKinds.Password;
+
     private protected override CompiledAction Compile(HttpRule rule, RuleEnvironment environment)
     {
         var challenge = new ReturnAction(401, "text/html", "<!doctype html><title>401 Unauthorized</title><h1>401 Unauthorized</h1>\n")
         {
             Fields = $"Cache-Control: no-cache\r\nWWW-Authenticate: Basic realm=\"{Realm}\", charset=\"UTF-8\"\r\n",
         };
-        return new Compiled(Users, challenge.Serialize());
+        return new Compiled(Users, new Challenge(401, challenge.Serialize()));
     }
 
     private static string ValidateRealm(string text) => text.Length <= 200 && !text.Any(c => c is < ' ' or > '~' or '"' or '\\')
         ? text
         : throw new FormatException("realm: must be at most 200 ASCII characters, without double quotes or backslashes");
 
-    private sealed class Compiled(UserList users, byte[] challenge) : CompiledLogin
+    private sealed class Compiled(UserList users, Challenge challenge) : CompiledLogin
     {
         public override UserList Users => users;
 
         public override StageResult LogIn(RequestContext request, RequestContext input, scoped in MessageView view) =>
             request.Client.Connection.Loop.Layers.Get<PasswordChecks>().Authenticate(request, view, users, challenge);
 
-        public override StageResult Reject(RequestContext request) => PasswordPrompt.Send(request, challenge);
+        public override StageResult Reject(RequestContext request) => challenge.Send(request);
     }
 }

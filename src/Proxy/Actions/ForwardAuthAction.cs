@@ -46,6 +46,8 @@ public sealed record ForwardAuthAction(string Backend, RequestUrl Target, Immuta
     /// <summary>The Host header for the service; null for that of the client.</summary>
     public string? Host { get; init; }
 
+    public override LoginKinds LoginKind => LoginKinds.Service;
+
     public override IEnumerable<string> ListBackends() => [Backend];
 
     public override IEnumerable<string> ListIdentityHeaders() => Headers;
@@ -199,7 +201,11 @@ public sealed record ForwardAuthAction(string Backend, RequestUrl Target, Immuta
         {
             var admits = head.Status is >= 200 and < 300;
             if (admits && TryCopyHeaders(request, login, head, bytes))
+            {
                 (request.PendingLogin, request.PassedLogin) = (null, isKey ? login : null);
+                request.PassedLogins |= LoginKinds.Service;
+            }
+
             return admits;
         }
 

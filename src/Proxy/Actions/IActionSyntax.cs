@@ -35,6 +35,9 @@ public interface IActionSyntax
     /// <summary>Reads a file. A reload then notices its changes, and <c>config apply</c> copies it to all nodes.</summary>
     ImmutableArray<byte> ReadFile(string file, int maxMegabytes);
 
+    /// <summary>True if a check for another machine leaves the file out, because this machine lacks it.</summary>
+    bool SkipsFile(string file);
+
     /// <summary>Returns a list of <c>ha.userlists</c>, or reads a password file like <see cref="ReadFile"/>.</summary>
     UserList ReadUsers(string name);
 

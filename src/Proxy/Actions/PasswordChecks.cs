@@ -19,20 +19,27 @@ internal sealed class PasswordChecks(EventLoop loop)
     private readonly Dictionary<Key, Verification> _running = [];
 
     /// <param name="challenge">The response to a request without credentials.</param>
-    public StageResult Authenticate(RequestContext request, scoped in MessageView view, UserList users, ReadOnlySpan<byte> challenge)
+    public StageResult Authenticate(RequestContext request, scoped in MessageView view, UserList users, Challenge challenge)
     {
         Span<byte> credentials = stackalloc byte[UserList.MaxCredentialsLength];
         credentials = credentials[..BasicCredentials.Read(view, credentials)];
-        request.User = users.FindVerified(credentials);
-        if (request.User is not null)
+        if (TryAdmit(request, users.FindVerified(credentials)))
             return StageResult.Continue;
         if (credentials.IsEmpty)
-            return PasswordPrompt.Send(request, challenge);
+            return challenge.Send(request);
         var key = new Key(users, users.Fingerprint(credentials));
         if ((_running.GetValueOrDefault(key) ?? TryStart(key, credentials, request.Client)) is not { } verification)
             return request.Fail(503, "too many passwords are being verified", SessionOutcome.NoResources);
         verification.Waiters.Add(request);
         return request.Suspend(verification, Timeout);
+    }
+
+    private static bool TryAdmit(RequestContext request, byte[]? user)
+    {
+        request.User = user;
+        if (user is not null)
+            request.PassedLogins |= LoginKinds.Password;
+        return user is not null;
     }
 
     private Verification? TryStart(Key key, ReadOnlySpan<byte> credentials, IRuleClient client)
@@ -53,8 +60,7 @@ internal sealed class PasswordChecks(EventLoop loop)
             return;
         foreach (var request in verification.Waiters)
         {
-            request.User = user;
-            if (user is not null)
+            if (TryAdmit(request, user))
                 request.PendingLogin = null;
             request.Resume();
         }

@@ -91,6 +91,8 @@ internal static partial class RouteRules
 
         if (route.Users is { } users)
             yield return (RoutePhase.Password, Phase("password-file", new BasicAuthAction(users, "Restricted")));
+        if (route.Token is { } token)
+            yield return (RoutePhase.Token, Phase("jwt", token));
         if (route.Login is { } login)
             yield return (RoutePhase.Login, Phase("forward-auth", login));
     }

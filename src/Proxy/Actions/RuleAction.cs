@@ -15,6 +15,7 @@ namespace HaActors.Proxy.Actions;
 [JsonDerivedType(typeof(UseRouteAction), nameof(UseRouteAction))]
 [JsonDerivedType(typeof(BasicAuthAction), nameof(BasicAuthAction))]
 [JsonDerivedType(typeof(ForwardAuthAction), nameof(ForwardAuthAction))]
+[JsonDerivedType(typeof(JwtAction), nameof(JwtAction))]
 [JsonDerivedType(typeof(AllowAction), nameof(AllowAction))]
 [JsonDerivedType(typeof(DenyAction), nameof(DenyAction))]
 [JsonDerivedType(typeof(ReturnAction), nameof(ReturnAction))]

@@ -34,12 +34,16 @@ internal sealed class ClientLimits
         _sitesReadingPath = [.. _bySite.Keys.Where(name => GuardCondition.ReadsPath(_bySite[name].Settings.When))];
         _countsErrors = limits.Any(table => table.Settings.Count == LimitCount.Errors);
         _countsBytes = limits.Any(table => table.Settings.Count == LimitCount.BytesOut);
+        Logins = limits.Aggregate(LoginKinds.None, (kinds, table) => kinds | (table.Settings.Login?.Kinds ?? LoginKinds.None));
     }
 
     public ClientGuard Guard { get; }
 
     /// <summary>What a connection must keep for <see cref="OnConnectionClosed"/>.</summary>
     public LimitTable[] Tables { get; }
+
+    /// <summary>The logins after which any limit counts.</summary>
+    public LoginKinds Logins { get; }
 
     /// <summary>True if there are no limits, so requests need no check.</summary>
     public bool IsEmpty => _limits.Length == 0 && _bySite.Count == 0;
@@ -117,6 +121,22 @@ internal sealed class ClientLimits
         return decision;
     }
 
+    /// <summary>Counts a request against those limits by an identity that have not counted it yet.</summary>
+    /// <param name="site">Null to leave out the limits of the site and its paths.</param>
+    /// <param name="ofSite">Has those limits.</param>
+    public LimitDecision OnLogin(scoped in MessageView request, LoginKinds passed, string? site, PathMatches paths, ClientLimits ofSite)
+    {
+        var decision = default(LimitDecision);
+        foreach (var limit in _limits)
+            CountIdentity(limit, request, passed, ref decision);
+        if (site is null)
+            return decision;
+        CountIdentity(ofSite._bySite.GetValueOrDefault(site), request, passed, ref decision);
+        foreach (var path in paths.Limits)
+            CountIdentity(ofSite._bySite.GetValueOrDefault(path.Settings.Backend), request, passed, ref decision);
+        return decision;
+    }
+
     /// <summary>Counts a request that ended with a client error status.</summary>
     public void OnClientError(in SocketName client, long now)
     {
@@ -133,6 +153,12 @@ internal sealed class ClientLimits
 
     private void CountRequest(Limit limit, scoped in MessageView request, ref LimitDecision decision)
     {
+        if (limit.Settings.Login is not null)
+        {
+            request.Client.Trace?.Add("limit", $"{limit.Settings.Name}: counts after the login, {limit.Settings.Text}");
+            return;
+        }
+
         if (!limit.IsForRequests || !limit.Applies(request) || request.State?.TryCountOnce(limit.Table) == false)
             return;
         if (limit.Settings.Count == LimitCount.Requests)
@@ -144,6 +170,26 @@ internal sealed class ClientLimits
             CountKeys(limit, request, client, ref decision);
         else if (LimitSource.TryRead(request.Request!, request.Bytes, limit.Table.Key, out var source))
             CountSource(limit, source, request, ref decision);
+    }
+
+    private void CountIdentity(Limit? limit, scoped in MessageView request, LoginKinds passed, ref LimitDecision decision)
+    {
+        if (limit?.Settings.Login is not { } login || (login.Kinds & passed) == 0 || !limit.Applies(request)
+            || !request.State!.TryCountOnce(limit.Table))
+        {
+            return;
+        }
+
+        if (limit.HasIdentity(request))
+        {
+            request.Client.Trace?.Count(limit);
+            CountKeys(limit, request, request.Source, ref decision);
+        }
+        else if (!limit.Settings.IsOptional && !decision.Blocks && limit.Settings.Then is not LimitAction.Log && !IsAllowed(request.Source))
+        {
+            request.Client.Trace?.Add("limit", $"{limit.Settings.Name}: refuses the request, because its login has not supplied the key");
+            decision = LimitDecision.Unidentified;
+        }
     }
 
     private void CountKeys(Limit limit, scoped in MessageView request, in SocketName client, ref LimitDecision decision)
@@ -190,12 +236,14 @@ internal sealed class ClientLimits
     private sealed class Limit
     {
         private readonly CompiledCondition? _when;
+        private readonly TextKey[] _identity;
 
         public Limit(LimitTable table, bool isHttp, EventLoop loop)
         {
             (Table, Settings) = (table, table.Settings);
             _when = Settings.When is null ? null : GuardCondition.Compile(Settings.When, loop.Rules, isException: false, isLimit: true);
             Key = Settings.Key.On == StickKey.Text ? new TextKey(Settings.Key.Name) : null;
+            _identity = [.. (Settings.Login?.Values ?? []).Select(value => new TextKey(value))];
             IsForRequests = isHttp && Settings.Count is not (LimitCount.OpenConnections or LimitCount.Connections);
             // A request limit whose action resets the connection is also checked at accept, unless it depends on the request's content.
             IsForConnections = !IsForRequests
@@ -214,6 +262,17 @@ internal sealed class ClientLimits
         public bool IsForRequests { get; }
 
         public bool Applies(in MessageView message) => _when is null || _when.Evaluate(message);
+
+        public bool HasIdentity(in MessageView message)
+        {
+            foreach (var part in _identity)
+            {
+                if (!part.Exists(message))
+                    return false;
+            }
+
+            return true;
+        }
 
         public bool IsExceeded(in LimitSource source, long now, RouteTrace? trace) =>
             Table.IsExceeded(source, now, trace?.CountIn(this) ?? 0);
@@ -241,6 +300,8 @@ internal readonly record struct LimitDecision(LimitAction? Then, bool ShouldLog,
     public static readonly LimitDecision Banned = new(new LimitAction.Reject(), ShouldLog: false, RetryAfter: 0);
 
     public static readonly LimitDecision Uncountable = new(new LimitAction.Deny(400), ShouldLog: true, RetryAfter: 0);
+
+    public static readonly LimitDecision Unidentified = new(new LimitAction.Deny(403), ShouldLog: true, RetryAfter: 0);
 
     /// <summary>True if a rule has refused the request for its <c>tracked-rate</c>. That is no client error.</summary>
     public bool IsOverQuota { get; init; }

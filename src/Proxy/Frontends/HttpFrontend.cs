@@ -23,6 +23,8 @@ internal sealed class HttpFrontend : HttpRules
         Sites = settings.Sites.IsEmpty ? null : new SiteTable(name, settings.Sites, loop, previous?.Sites);
         Reserved = ReservedHeaders.CreateIfAny(
             settings, settings.SharedIdentityHeaders.Append(settings.RequestIdHeader).Where(header => header.Length > 0));
+        if (settings.LoginHeaders.AddRange(settings.SharedIdentityHeaders) is [_, ..] verified)
+            LoginHeaders = new ReservedHeaders(verified);
         MonitorUri = [.. settings.MonitorUri.Select(character => (byte)character)];
         MonitorFail = settings.MonitorFail is null ? null : CompiledCondition.Compile(settings.MonitorFail, loop.Rules);
         RequestCaptures = new HeaderCaptures(settings.RequestCaptures);
@@ -50,6 +52,9 @@ internal sealed class HttpFrontend : HttpRules
     public byte[] RequestIdHeader { get; }
 
     public CompiledCondition? MonitorFail { get; }
+
+    /// <summary>See <see cref="HttpSettings.LoginHeaders"/>. Null if there are none.</summary>
+    public ReservedHeaders? LoginHeaders { get; }
 
     public HeaderCaptures RequestCaptures { get; }
 

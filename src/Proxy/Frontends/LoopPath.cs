@@ -21,6 +21,7 @@ internal sealed class LoopPath : IPathGuard
         Prefix = Encoding.ASCII.GetBytes(Patterns.PercentEncode(settings.Prefix));
         _loosePrefix = LoosePath.Write(Prefix, new byte[Prefix.Length + 1]).ToArray();
         InheritsLogin = (settings.Guards & GuardKinds.Login) != 0 && !settings.Keys.Contains("forward-auth");
+        SetsLogFields = settings.Keys.Any(key => key.StartsWith("log-fields.", StringComparison.Ordinal));
         MayNameFiles = PageNames.MayBeIn(settings.Prefix);
         Cors = CorsPolicy.CreateIfAny(settings.Cors);
         if (settings.Pattern is not { } pattern)
@@ -37,6 +38,8 @@ internal sealed class LoopPath : IPathGuard
     public byte[] Prefix { get; }
 
     public bool IsPattern => _pattern is not null;
+
+    public bool SetsLogFields { get; }
 
     public bool MayNameFiles { get; }
 

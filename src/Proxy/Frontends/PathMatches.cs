@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using HaActors.Net.Model;
 using HaActors.Proxy.Rules;
 
@@ -47,6 +48,9 @@ internal sealed class PathMatches
 
     public bool HasPendingLimits => _takenLimits < _limits.Count;
 
+    /// <summary>The entries so far whose rate limit applies.</summary>
+    public ReadOnlySpan<LoopPath> Limits => CollectionsMarshal.AsSpan(_limits);
+
     /// <summary>The guard that the request must pass next, or null.</summary>
     public (LoopPath Path, GuardKinds Kind)? NextGuard => _passedGuards < _guards.Count ? _guards[_passedGuards] : null;
 
@@ -60,6 +64,18 @@ internal sealed class PathMatches
         }
 
         return null;
+    }
+
+    /// <summary>Returns the entry whose <c>log-fields</c> apply: the first pattern that sets any, or else the longest path.</summary>
+    public LoopPath? FindLogFieldSource()
+    {
+        foreach (var pattern in Additions)
+        {
+            if (pattern.SetsLogFields)
+                return pattern;
+        }
+
+        return Longest;
     }
 
     /// <summary>Returns the guards of the site that entries without a target have replaced or lifted for the request's URL.</summary>

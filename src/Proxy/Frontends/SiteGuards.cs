@@ -12,7 +12,7 @@ namespace HaActors.Proxy.Frontends;
 internal sealed class SiteGuards(LoopPath[] paths, PathReadings readings, byte[] buffer)
 {
     private const GuardKinds Liftable =
-        GuardKinds.Deny | GuardKinds.Allow | GuardKinds.Password | GuardKinds.Login | GuardKinds.BackendRules;
+        GuardKinds.Deny | GuardKinds.Allow | GuardKinds.Password | GuardKinds.Token | GuardKinds.Login | GuardKinds.BackendRules;
 
     private readonly LoopPath[] _restricted = Array.FindAll(paths[..^1], path => path.IsRestricted);
     private readonly bool _hasExemptions = paths[..^1].Any(path => path.Settings.Lifts != GuardKinds.None);

@@ -39,9 +39,28 @@ internal sealed class LimitStage() : RequestStage("limits")
     }
 
     /// <summary>Counts the original of a replay against the limits that apply only to the replay's path.</summary>
-    public static StageResult OnReplay(RequestContext copy) => copy.Site is null || copy.Frontend.Limits.IsEmpty
-        ? StageResult.Continue
-        : Enforce(copy.Frontend.Limits.OnRequest(copy.View(), copy.Site.Settings.Id, copy.Paths, FindSiteLimits(copy)), copy.Original!);
+    public static StageResult OnReplay(RequestContext copy)
+    {
+        if (copy.Site is null || copy.Frontend.Limits.IsEmpty)
+            return StageResult.Continue;
+        var (request, limits, site) = (copy.Original!, copy.Frontend.Limits, copy.Site.Settings.Id);
+        var decision = limits.OnRequest(copy.View(), site, copy.Paths, FindSiteLimits(copy));
+        if (decision.Blocks || !HasLoginLimits(request))
+            return Enforce(decision, request);
+        RequestReplay.CopyIdentity(copy);
+        return Enforce(limits.OnLogin(copy.View(), request.PassedLogins, site, copy.Paths, FindSiteLimits(copy)), request);
+    }
+
+    /// <summary>Applies the limits by an identity. Call it after a request's logins, and before a rule or its target responds.</summary>
+    public static StageResult OnLogin(RequestContext request)
+    {
+        if (!HasLoginLimits(request))
+            return StageResult.Continue;
+        // Until the backend is selected, the request still has the headers that the client has forged for its site.
+        var site = request.BackendRules is null ? null : request.Site?.Settings.Id;
+        var limits = request.Frontend.Limits;
+        return Enforce(limits.OnLogin(request.View(), request.PassedLogins, site, request.Paths, FindSiteLimits(request)), request);
+    }
 
     /// <summary>Applies the limits of the entries that were found after this stage.</summary>
     public static StageResult OnPaths(RequestContext request) => request.Paths.HasPendingLimits
@@ -53,6 +72,9 @@ internal sealed class LimitStage() : RequestStage("limits")
         var client = request.Client.Source;
         return request.Frontend.Limits.Guard.FindAbsentList(client.AddressBytes) is not null;
     }
+
+    private static bool HasLoginLimits(RequestContext request) => request.PassedLogins != LoginKinds.None
+        && (request.PassedLogins & (request.Frontend.Limits.Logins | FindSiteLimits(request).Logins)) != 0;
 
     /// <summary>A site that is served on both ports counts a client once.</summary>
     private static ClientLimits FindSiteLimits(RequestContext request) =>

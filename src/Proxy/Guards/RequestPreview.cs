@@ -48,6 +48,7 @@ internal sealed class RequestPreview(EventLoop loop, RequestStage[] stages, Reso
         Copy.Rules.Backend = request.Site?.Select(Copy.Head, Copy.Bytes, Copy.Paths).Backend;
         Copy.Logins.AddRange(request.Logins);
         Copy.User = request.User;
+        Copy.Claims = request.Claims;
         if (request.ChangesIfAny is { Identity.Length: > 0 } changes)
             Copy.Changes.SetAuthHeaders(changes.Identity.All, Copy.View());
     }

@@ -18,10 +18,11 @@ internal sealed class RequestReplay(EventLoop loop, RuleStage frontendRules, Req
 
     private RequestContext Copy => field ??= new RequestContext(loop, new RequestHead(new byte[loop.Memory.BufferSize]), pool: null);
 
-    /// <summary>Gives a copy the user and the headers that the logins of its original have supplied.</summary>
+    /// <summary>Gives a copy the user, the claims and the headers that the logins of its original have supplied.</summary>
     public static void CopyIdentity(RequestContext copy)
     {
         copy.User = copy.Original!.User;
+        copy.Claims = copy.Original.Claims;
         copy.Changes.Identity.Clear();
         if (copy.Original.Changes.Identity.Length > 0)
             copy.Changes.SetAuthHeaders(copy.Original.Changes.Identity.All, copy.View());

@@ -25,11 +25,11 @@ internal sealed class ResourceGuards(EventLoop loop, RuleStage rules, RequestRep
 
     public override StageResult OnRequest(RequestContext request)
     {
-        if (request.Site is not { } site)
-            return StageResult.Continue;
+        var result = LimitStage.OnLogin(request);
+        if (result != StageResult.Continue || request.Site is not { } site)
+            return result;
         var isChanged = request.ChangesIfAny is { HasTarget: true };
         var traits = isChanged ? LimitStage.FindTraits(request) : RuleTraits.None;
-        var result = StageResult.Continue;
         if ((traits & ~RuleTraits.Rewrite) != 0 && request.BackendRules is { HasContent: true })
             result = request.PendingLogin is null ? CheckRewrite(request, site, traits) : RuleStage.RejectLogin(request);
         // Once a path has been read, the server receives its normalized form. The search for a script reads it later.
@@ -173,7 +173,7 @@ internal sealed class ResourceGuards(EventLoop loop, RuleStage rules, RequestRep
                 result = Replay(request, _names[i], name.Kind);
         }
 
-        return result;
+        return result == StageResult.Continue ? LimitStage.OnLogin(request) : result;
     }
 
     private StageResult Replay(RequestContext request, ReadOnlySpan<byte> path, NameKind kind)

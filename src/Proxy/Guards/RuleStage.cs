@@ -123,7 +123,7 @@ internal sealed class RuleStage(RuleOwner owner, RequestReplay? replay = null)
     private StageResult PerformInOrder(CompiledRule rule, RequestContext request, scoped in MessageView view)
     {
         if (rule.Compiled is not CompiledLogin)
-            return Respond(rule, request, view);
+            return LimitStage.OnLogin(request) is var limited and not StageResult.Continue ? limited : Respond(rule, request, view);
         if (replay is null)
             return LogIn(rule, request, request, view);
         if (HasPassed(request, rule))

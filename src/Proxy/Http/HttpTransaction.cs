@@ -446,7 +446,6 @@ internal sealed partial class HttpTransaction : IExchangeOwner
         {
             Accounting.CaptureValues(context);
             Accounting.Record.Id = context.Id;
-            Accounting.User = context.User;
             Accounting.Refusal = context.Refusal;
         }
 

@@ -27,5 +27,5 @@ internal sealed class HttpWorkspace(EventLoop loop, UrlHistory urls)
     public TopRecorder Top { get; } = new();
 
     /// <summary>The texts of the requests that will be logged.</summary>
-    public LoopPool<RequestLogText> LogTexts { get; } = new(loop, RequestLogText.MaxLength, () => new RequestLogText());
+    public LoopPool<RequestLogText> LogTexts { get; } = new(loop, RequestLogText.UsualLength, () => new RequestLogText());
 }

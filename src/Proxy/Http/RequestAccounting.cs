@@ -55,9 +55,6 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     /// <summary>The result of applying the client limits to the request.</summary>
     public LimitDecision LimitDecision { get; set; }
 
-    /// <summary>The name that a basic-auth rule has verified, or null.</summary>
-    public byte[]? User { private get; set; }
-
     /// <summary>See <see cref="RequestContext.Refusal"/>.</summary>
     public Refusal? Refusal { private get; set; }
 
@@ -129,11 +126,15 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
             _logText.AddResponse(Http.ResponseCaptures, head, bytes);
     }
 
-    /// <summary>Records the request values that the log format has, before the request is released or its socket is closed.</summary>
+    /// <summary>Records the request values that the log needs, before the request is released or its socket is closed.</summary>
     public void CaptureValues(RequestContext? request)
     {
-        if (_logText is { HasValues: false } && request is { HasBegun: true } && !session.Frontend.LogValues.IsEmpty)
-            _logText.AddValues(session.Frontend.LogValues.Read(request.ViewForLog()));
+        if (_logText is not { HasValues: false } || request is not { HasBegun: true })
+            return;
+        var values = session.Frontend.LogValues;
+        LoggedIdentity.ReplaceHeaders(_logText, request, session.Frontend);
+        _logText.AddValues(values.IsEmpty ? default : values.Read(request.ViewForLog()), LoggedIdentity.FindUser(request));
+        request.LogFields?.AddTo(_logText, request.ViewForLog());
     }
 
     /// <summary>Records that a complete or partial request failed with an error status.</summary>
@@ -265,7 +266,6 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     private void Begin()
     {
         (_isOpen, LimitDecision) = (true, default);
-        User = null;
         Refusal = null;
         Route = null;
         _replacedStatus = _statusBeforeRule = 0;
@@ -402,6 +402,8 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         (record.Began, record.Waited, record.Connect, record.Total) = (StartedAt, wait, connect, total);
         // As in HAProxy, the frontend's name is logged until a backend has been selected.
         record.Backend = exchange.Backend?.Name ?? session.Frontend.Name;
+        // A limit may end a request before its backend is selected, and a login service has a backend of its own.
+        record.Site ??= Route?.Settings.Site;
         record.Bytes = session.BytesOut - _bytesBefore;
         ref var http = ref record.Http;
         http.SentBytes = SentBytes - _sentBefore;
@@ -409,7 +411,8 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         ReadOnlySpan<byte> text = default;
         if (_logText is not null)
         {
-            text = _logText.Complete(User);
+            text = _logText.Complete();
+            http.FieldsLength = _logText.FieldsLength;
             (http.DetailsLength, record.HttpSettings) = (_logText.DetailsLength, Http.BareSettings);
             (http.CapturesRequest, http.CapturesResponse) = (!Http.RequestCaptures.IsEmpty, !Http.ResponseCaptures.IsEmpty);
             (http.LineLength, http.RequestHeadersLength, http.ResponseHeadersLength) =

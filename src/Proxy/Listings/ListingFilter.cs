@@ -16,7 +16,7 @@ namespace HaActors.Proxy.Listings;
 /// </summary>
 internal sealed class ListingFilter
 {
-    private const GuardKinds ForAllClients = GuardKinds.Password | GuardKinds.Login | GuardKinds.Response;
+    private const GuardKinds ForAllClients = GuardKinds.Password | GuardKinds.Token | GuardKinds.Login | GuardKinds.Response;
     private const GuardKinds AccessKeys = ForAllClients | GuardKinds.Deny | GuardKinds.Allow;
 
     // A name of 255 bytes, each of them escaped, and slashes.

@@ -17,6 +17,17 @@ internal sealed class HeaderCaptures(ImmutableArray<HeaderCapture> settings, boo
 
     public bool IsEmpty => _captures.Length == 0;
 
+    /// <summary>In lower case.</summary>
+    public ReadOnlySpan<byte> NameAt(int index) => _captures[index].Name;
+
+    /// <summary>Returns the part of a header's value that is captured.</summary>
+    public ReadOnlySpan<byte> Cut(int index, ReadOnlySpan<byte> value)
+    {
+        if (takesLastItem?[index] == true)
+            value = HeaderItems.GetLastItem(value);
+        return value[..Math.Min(value.Length, _captures[index].Most)];
+    }
+
     /// <summary>
     /// Writes the values, separated by <see cref="RequestLogText.Separator"/>. As in HAProxy, the last value of a repeated header is used.
     /// </summary>
@@ -28,10 +39,8 @@ internal sealed class HeaderCaptures(ImmutableArray<HeaderCapture> settings, boo
         {
             if (i > 0 && at < into.Length)
                 into[at++] = RequestLogText.Separator;
-            var value = LastValue(head, bytes, _captures[i].Name);
-            if (takesLastItem?[i] == true)
-                value = HeaderItems.GetLastItem(value);
-            var count = Math.Min(Math.Min(value.Length, _captures[i].Most), into.Length - at);
+            var value = Cut(i, LastValue(head, bytes, _captures[i].Name));
+            var count = Math.Min(value.Length, into.Length - at);
             value[..count].CopyTo(into[at..]);
             at += count;
         }

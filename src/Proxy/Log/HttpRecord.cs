@@ -37,7 +37,7 @@ internal struct HttpRecord
     public bool CapturesRequest;
     public bool CapturesResponse;
 
-    /// <summary>The length of the request line, which is the first of the four parts of the record's text.</summary>
+    /// <summary>The length of the request line, which is the first of the five parts of the record's text.</summary>
     public int LineLength;
 
     /// <summary>
@@ -49,17 +49,23 @@ internal struct HttpRecord
     /// <summary>The length of the third part of the record's text: the captured response headers.</summary>
     public int ResponseHeadersLength;
 
-    /// <summary>The length of the last part of the record's text, which is described in <see cref="RequestDetails"/>.</summary>
+    /// <summary>The length of the fourth part of the record's text, which is described in <see cref="RequestDetails"/>.</summary>
     public int DetailsLength;
 
-    public readonly int TextLength => LineLength + RequestHeadersLength + ResponseHeadersLength + DetailsLength;
+    /// <summary>The length of the last part of the record's text: the <see cref="SiteFields"/>.</summary>
+    public int FieldsLength;
+
+    public readonly int TextLength => LineLength + RequestHeadersLength + ResponseHeadersLength + DetailsLength + FieldsLength;
 
     public readonly ReadOnlySpan<byte> RequestHeaders(ReadOnlySpan<byte> text) => text.Slice(LineLength, RequestHeadersLength);
 
     public readonly ReadOnlySpan<byte> ResponseHeaders(ReadOnlySpan<byte> text) =>
         text.Slice(LineLength + RequestHeadersLength, ResponseHeadersLength);
 
-    public readonly ReadOnlySpan<byte> Details(ReadOnlySpan<byte> text) => text.Slice(TextLength - DetailsLength, DetailsLength);
+    public readonly ReadOnlySpan<byte> Details(ReadOnlySpan<byte> text) =>
+        text.Slice(TextLength - FieldsLength - DetailsLength, DetailsLength);
+
+    public readonly ReadOnlySpan<byte> Fields(ReadOnlySpan<byte> text) => text.Slice(TextLength - FieldsLength, FieldsLength);
 }
 
 /// <summary>The state of the client's persistence cookie (HAProxy configuration.txt, section 8.5, third character).</summary>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.Encodings.Web;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
 
@@ -86,6 +85,9 @@ internal static class JsonLogFields
             // Omit a field that is empty or negative. A time of -1 means that the step was not reached.
             if (line.Written[value..] is [] or [(byte)'"', (byte)'"'] or [(byte)'-', ..])
                 line.Truncate(start);
+            // Before the client's texts, which could fill the line.
+            if (record.Http.FieldsLength > 0 && ReferenceEquals(fields[i], User))
+                SiteFields.AppendJson(ref line, record.Http.Fields(text), TextLimit);
         }
 
         line.Add((byte)'}');
@@ -139,11 +141,5 @@ internal static class JsonLogFields
             line.Add((byte)'}');
     }
 
-    /// <summary>Escapes any bytes for a JSON string. Invalid UTF-8 becomes U+FFFD, and text beyond the limit is dropped.</summary>
-    private static void WriteEscaped(ref LogLineWriter line, ReadOnlySpan<byte> text)
-    {
-        // "Unsafe" refers to embedding in HTML. The default encoder would escape the & and + of every query.
-        JavaScriptEncoder.UnsafeRelaxedJsonEscaping.EncodeUtf8(text, line.GetFreeSpan(TextLimit), out _, out var written);
-        line.Advance(written);
-    }
+    private static void WriteEscaped(ref LogLineWriter line, ReadOnlySpan<byte> text) => line.AddJson(text, TextLimit);
 }

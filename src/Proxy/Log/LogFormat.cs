@@ -58,6 +58,10 @@ public sealed partial class LogFormat
     /// <summary>True if a long request must not cut off the HTTP version or any later field.</summary>
     internal bool NeedsWholeLine { get; private set; }
 
+    private bool IsBuiltInJson { get; init; }
+
+    private bool IsWrittenAsJson { get; init; }
+
     /// <summary>Returns the format for a value of <c>log-format</c>.</summary>
     internal static LogFormat FromSetting(string text, bool isHttp) => text switch
     {
@@ -78,11 +82,11 @@ public sealed partial class LogFormat
     /// <exception cref="FormatException">A variable or flag is unknown.</exception>
     public static LogFormat Parse(string text)
     {
-        var format = new LogFormat();
+        var format = new LogFormat { IsWrittenAsJson = JsonObjectPattern().IsMatch(text) };
         var literal = new StringBuilder();
         var headers = new HeaderVariables();
         var needsDetails = false;
-        var defaults = JsonObjectPattern().IsMatch(text) ? LogFlags.Json : LogFlags.None;
+        var defaults = format.IsWrittenAsJson ? LogFlags.Json : LogFlags.None;
         for (var i = 0; i < text.Length; i++)
         {
             if (text[i] != '%' || text.AsSpan(i).StartsWith("%%"))
@@ -167,10 +171,17 @@ public sealed partial class LogFormat
             else if ((flags & LogFlags.Mandatory) != 0 && line.Written.Length == start)
                 line.Add((byte)'-');
         }
+
+        if (record.Http.FieldsLength > 0 && !IsBuiltInJson)
+            AppendFields(ref line, record.Http.Fields(text));
     }
 
-    private static LogFormat CreateJson(ImmutableArray<LogField> fields) =>
-        new() { Details = new HeaderVariables().CreateCaptures(), _parts = { new([], JsonLogFields.CreateObjectWriter(fields)) } };
+    private static LogFormat CreateJson(ImmutableArray<LogField> fields) => new()
+    {
+        Details = new HeaderVariables().CreateCaptures(),
+        IsBuiltInJson = true,
+        _parts = { new([], JsonLogFields.CreateObjectWriter(fields)) },
+    };
 
     private static LogFormat CreateCombined(bool hasHost) => new()
     {
@@ -212,6 +223,19 @@ public sealed partial class LogFormat
     // Matches the start of a JSON log format: an opening brace and a quoted key, optionally after a prefix such as "@cee:" or %{+E}o.
     [GeneratedRegex("""\{\s*(?:%\{[^}]*\}o\s*)?"[^"]*"\s*:""")]
     private static partial Regex JsonObjectPattern();
+
+    private void AppendFields(ref LogLineWriter line, ReadOnlySpan<byte> fields)
+    {
+        if (!IsWrittenAsJson || line.Written is not [.., (byte)'}'])
+        {
+            SiteFields.AppendText(ref line, fields);
+            return;
+        }
+
+        line.Truncate(line.Written.Length - 1);
+        SiteFields.AppendJson(ref line, fields, int.MaxValue);
+        line.Add((byte)'}');
+    }
 
     private void AddText(StringBuilder literal)
     {

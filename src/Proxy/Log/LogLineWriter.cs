@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Text;
+using System.Text.Encodings.Web;
 using HaActors.Net.Common;
 using HaActors.Net.Native.Network;
 
@@ -31,14 +32,6 @@ internal ref struct LogLineWriter(Span<byte> buffer)
         bytes[..count].CopyTo(_buffer[_length..]);
         _length += count;
     }
-
-    /// <summary>
-    /// Returns the unused part of the buffer, limited so that the line cannot exceed <c>lineLength</c>. Call <see cref="Advance"/> after
-    /// writing to it.
-    /// </summary>
-    public readonly Span<byte> GetFreeSpan(int lineLength) => _buffer[_length..Math.Max(_length, lineLength)];
-
-    public void Advance(int count) => _length += count;
 
     public void Truncate(int length) => _length = length;
 
@@ -106,6 +99,15 @@ internal ref struct LogLineWriter(Span<byte> buffer)
 
     /// <summary>Writes client data that may contain the separators of the format.</summary>
     public void AddField(scoped ReadOnlySpan<byte> text) => AddEscaped(text, PlainInField ?? PlainInQuotes, "#"u8);
+
+    /// <summary>Escapes any bytes for a JSON string. Invalid UTF-8 becomes U+FFFD, and text beyond the limit is dropped.</summary>
+    public void AddJson(scoped ReadOnlySpan<byte> text, int maxLineLength)
+    {
+        // "Unsafe" refers to embedding in HTML. The default encoder would escape the & and + of every query.
+        var free = _buffer[_length..Math.Clamp(maxLineLength, _length, _buffer.Length)];
+        JavaScriptEncoder.UnsafeRelaxedJsonEscaping.EncodeUtf8(text, free, out _, out var written);
+        _length += written;
+    }
 
     /// <summary>Writes each byte that is not plain as the prefix and two hex digits.</summary>
     public void AddEscaped(scoped ReadOnlySpan<byte> text, SearchValues<byte> plain, scoped ReadOnlySpan<byte> prefix)

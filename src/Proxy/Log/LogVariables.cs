@@ -150,7 +150,7 @@ internal static class LogVariables
             (ref line, in _, _, _) => line.AddDecimalOrHex(Environment.ProcessId)),
         new("%ID", "The request ID.", "3f2b8c1e-9d4a-4e7b-a1c5-6d8e0f2a4b6c",
             (ref line, in record, _, _) => line.Add(record.Http.Id)),
-        new("%user", "The user that basic-auth has verified, or whose login a mail server has accepted.", "alice",
+        new("%user", "The user of a password or mail login, the sub of a token, or the user that a login service has named.", "alice",
             (ref line, in record, text, _) => line.AddQuoted(RequestDetails.GetUser(record, text)), NeedsDetails: true),
         new("%cache", "How the cache handled the request, or a dash.", "hit",
             (ref line, in record, _, _) => line.Add(record.Http.Cache.Result.GetName() is { Length: > 0 } name ? name : "-")),

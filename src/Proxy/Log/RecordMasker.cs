@@ -30,6 +30,7 @@ internal sealed class RecordMasker(AddressMask mask)
         record.Http.RequestHeadersLength = Write(ref writer, http.RequestHeaders(text), record.HttpSettings?.RequestCaptures ?? []);
         record.Http.ResponseHeadersLength = Write(ref writer, http.ResponseHeaders(text), record.HttpSettings?.ResponseCaptures ?? []);
         record.Http.DetailsLength = Write(ref writer, http.Details(text), record.Format.Details?.Headers ?? [], record.Format.Values.Count);
+        record.Http.FieldsLength = Write(ref writer, http.Fields(text), [], others: 2 * LogFieldSettings.MaxCount);
         return _text.AsSpan(0, writer.Length);
     }
 

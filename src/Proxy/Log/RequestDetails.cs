@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Proxy.Log;
 
@@ -22,6 +23,14 @@ internal static class RequestDetails
 
     /// <summary>In the order of <see cref="RequestDetail"/>.</summary>
     public static ImmutableArray<string> HeaderNames { get; } = ["host", "user-agent", "referer", "traceparent"];
+
+    /// <summary>Truncates a value, and replaces each separator in it.</summary>
+    public static void AddValue(scoped ref HeadWriter writer, scoped ReadOnlySpan<byte> value)
+    {
+        var start = writer.Length;
+        writer.Add(value[..Math.Min(value.Length, MaxValueLength)]);
+        writer.WrittenFrom(start).Replace(RequestLogText.Separator, (byte)'?');
+    }
 
     public static ReadOnlySpan<byte> Get(scoped in SessionRecord record, ReadOnlySpan<byte> text, RequestDetail detail) =>
         ValueAt(record.Http.Details(text), (int)detail);

@@ -200,7 +200,8 @@ public sealed class SessionLog : IDisposable
                 var line = new LogLineWriter(_line);
                 var text = _masker is { } masker ? masker.Apply(ref record, _text) : _text;
                 record.Format.Append(ref line, record, text, _clock);
-                CountLost(record.Format.NeedsWholeLine ? sink.WriteWhole(line.Written) : sink.Write(line.Written));
+                var needsWholeLine = record.Format.NeedsWholeLine || record.Http.FieldsLength > 0;
+                CountLost(needsWholeLine ? sink.WriteWhole(line.Written) : sink.Write(line.Written));
             }
         }
 

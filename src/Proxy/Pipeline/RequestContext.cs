@@ -5,6 +5,7 @@ using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Frontends;
+using HaActors.Proxy.Jwt;
 using HaActors.Proxy.Limits;
 using HaActors.Proxy.Log;
 using HaActors.Proxy.Messages;
@@ -131,6 +132,17 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
 
     public byte[]? User { get; set; }
 
+    public ClaimSet? Claims { get; set; }
+
+    /// <summary>The kinds of the logins that have admitted the request.</summary>
+    public LoginKinds PassedLogins { get; set; }
+
+    /// <summary>The verdict on a token for which the request has waited.</summary>
+    public TokenFault TokenFault { get; set; }
+
+    /// <summary>The <c>log-fields</c> of the site or path, or null.</summary>
+    public LogFields? LogFields { get; set; }
+
     /// <summary>True if a login rule applies to the request, or it was sent on an authenticated server connection.</summary>
     public bool HasLogin { get; set; }
 
@@ -206,6 +218,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         Original = original;
         Site = original.Site;
         User = original.User;
+        Claims = original.Claims;
         _id = original._id;
         _draw = original.Draw;
     }
@@ -469,6 +482,9 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         Backend = SubrequestBackend = null;
         BackendRules = null;
         User = null;
+        Claims = null;
+        PassedLogins = LoginKinds.None;
+        LogFields = null;
         Logins.Clear();
         PassedLogin = null;
         PendingLogin = null;

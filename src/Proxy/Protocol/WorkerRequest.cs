@@ -8,6 +8,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Limits;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Jwt;
 using HaActors.Proxy.Matching;
 
 namespace HaActors.Proxy.Protocol;
@@ -37,6 +38,7 @@ internal abstract record WorkerRequest<T> : WorkerRequest;
 [JsonDerivedType(typeof(ChangeLists), nameof(ChangeLists))]
 [JsonDerivedType(typeof(RetainLists), nameof(RetainLists))]
 [JsonDerivedType(typeof(SetBans), nameof(SetBans))]
+[JsonDerivedType(typeof(SetKeySets), nameof(SetKeySets))]
 [JsonDerivedType(typeof(SetTicketKeys), nameof(SetTicketKeys))]
 [JsonDerivedType(typeof(SetCertificates), nameof(SetCertificates))]
 [JsonDerivedType(typeof(SetChallenges), nameof(SetChallenges))]
@@ -114,6 +116,9 @@ internal abstract record WorkerRequest
     internal sealed record RetainLists(ImmutableArray<string> Conditions, ImmutableArray<string> Maps) : Command;
 
     internal sealed record SetBans(ImmutableArray<NetworkBan> Bans) : Command;
+
+    /// <summary>Replaces the downloaded keys of these sources.</summary>
+    internal sealed record SetKeySets(ImmutableArray<KeySetState> Sets) : Command;
 
     /// <param name="Keys">Exported, the current one first.</param>
     internal sealed record SetTicketKeys(ImmutableArray<string> Keys) : Command;

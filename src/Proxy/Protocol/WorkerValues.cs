@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Jwt;
 
 namespace HaActors.Proxy.Protocol;
 
@@ -29,7 +30,11 @@ public sealed record MemoryLimitInfo(string Source, long Bytes, long Budget);
 
 /// <summary>What a worker pushes to the node. The node acknowledges each report with an empty message.</summary>
 /// <param name="IsPartial">True if the counters lack the unchanged backends; see <see cref="ReportChanges"/>.</param>
-internal sealed record WorkerReport(DataPlaneCounters Counters, ImmutableArray<ProxyFault> Faults, bool IsPartial = false);
+internal sealed record WorkerReport(DataPlaneCounters Counters, ImmutableArray<ProxyFault> Faults, bool IsPartial = false)
+{
+    /// <summary>The key sets for which requests wait.</summary>
+    public ImmutableArray<KeySetDemand> Demands { get; set; } = [];
+}
 
 /// <summary>The state of the budget, and examples of the internal errors since the previous report.</summary>
 public sealed record ProxyHealth(ResourceUsage Resources, ImmutableArray<ProxyFault> Faults);

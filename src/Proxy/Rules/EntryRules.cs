@@ -5,7 +5,7 @@ namespace HaActors.Proxy.Rules;
 /// <summary>The rules of a site or of one of its paths in parts, so that a request can take each key from another entry.</summary>
 internal sealed class EntryRules
 {
-    private readonly RuleSet _deny, _allow, _password, _login, _ownGuards, _response, _backendGuards;
+    private readonly RuleSet _deny, _allow, _password, _token, _login, _ownGuards, _response, _backendGuards;
 
     /// <param name="whole">Shares its compiled rules.</param>
     public EntryRules(HttpPoolSettings settings, HttpRules whole, RuleEnvironment environment)
@@ -16,6 +16,7 @@ internal sealed class EntryRules
         _deny = Select((phase, _) => phase == RoutePhase.Deny);
         _allow = Select((phase, _) => phase == RoutePhase.Allow);
         _password = Select((phase, _) => phase == RoutePhase.Password);
+        _token = Select((phase, _) => phase == RoutePhase.Token);
         _login = Select((phase, _) => phase == RoutePhase.Login);
         _ownGuards = SelectGuards(RoutePhase.OwnRules);
         _response = SelectGuards(RoutePhase.Target);
@@ -76,6 +77,7 @@ internal sealed class EntryRules
         GuardKinds.Deny => _deny,
         GuardKinds.Allow => _allow,
         GuardKinds.Password => _password,
+        GuardKinds.Token => _token,
         GuardKinds.Login => _login,
         GuardKinds.Rules => _ownGuards,
         GuardKinds.Response => _response,

@@ -43,6 +43,10 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
     /// <summary>Null unless the backend belongs to a site with headers.</summary>
     public SiteHeaders? SiteHeaders { get; } = SiteHeaders.CreateIfAny((settings as HttpPoolSettings)?.Route?.Headers);
 
+    /// <summary>Null unless the backend belongs to a site or path with <c>log-fields</c>.</summary>
+    public LogFields? LogFields { get; } =
+        settings is HttpPoolSettings { Route.LogFields: [_, ..] fields } ? new LogFields(fields, environment) : null;
+
     /// <summary>The normalized <see cref="RouteSettings.StrippedPrefix"/>; null unless the backend belongs to a site.</summary>
     public byte[]? StrippedPrefix { get; } =
         settings is HttpPoolSettings { Route: { } route } ? Encoding.ASCII.GetBytes(Patterns.PercentEncode(route.StrippedPrefix)) : null;

@@ -1,6 +1,7 @@
 using HaActors.Net.Native.Network;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Core;
+using HaActors.Proxy.Jwt;
 using HaActors.Proxy.Limits;
 using HaActors.Proxy.Log;
 
@@ -53,6 +54,9 @@ internal interface IRequestState
 
     /// <summary>The name that a basic-auth rule has verified, or null.</summary>
     byte[]? User { get; }
+
+    /// <summary>The claims of the token that a jwt rule has verified, or null.</summary>
+    ClaimSet? Claims { get; }
 
     /// <summary>A random number that is the same for all rules, so that their percent ranges do not overlap.</summary>
     uint Draw { get; }

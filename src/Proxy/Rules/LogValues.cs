@@ -6,12 +6,7 @@ namespace HaActors.Proxy.Rules;
 /// <summary>Evaluates the <see cref="LogFormat.Values"/> of a format on the loop, when a request or connection ends.</summary>
 internal sealed class LogValues(LogFormat format, RuleEnvironment environment)
 {
-    private readonly (TextFormat Text, ValueScope Scope, bool IsHeader)[] _values =
-    [
-        .. from text in format.Values.Select(each => TextFormat.Parse(each))
-           select (text, text.Scope, text.Values.Any(value => value.Kind is ValueKind.Header or ValueKind.FullHeader)),
-    ];
-
+    private readonly LoggedText[] _values = [.. format.Values.Select(each => new LoggedText(each))];
     private readonly byte[] _buffer = new byte[format.Values.Count * (RequestDetails.MaxValueLength + 1)];
     private int _length;
     private long? _connection;
@@ -32,17 +27,39 @@ internal sealed class LogValues(LogFormat format, RuleEnvironment environment)
     public ReadOnlySpan<byte> Read(scoped in MessageView message)
     {
         var writer = new HeadWriter(_buffer);
-        foreach (var (text, scope, isHeader) in _values)
+        foreach (var text in _values)
         {
-            var value = new HeadWriter(environment.ActionBuffer);
-            // A log has the headers that the client sent.
-            if (message.State is not null || scope <= ValueScope.Tls)
-                text.Write(ref value, isHeader ? message.State!.ViewRequest(isFinal: false) : message);
             writer.Add(RequestLogText.Separator);
-            writer.Add(value.Written[..Math.Min(value.Length, RequestDetails.MaxValueLength)]);
+            text.Write(ref writer, message, environment);
         }
 
         (_length, _connection) = (writer.Length, null);
         return _buffer.AsSpan(0, _length);
+    }
+}
+
+/// <summary>A text with request values in a log.</summary>
+internal sealed class LoggedText
+{
+    private readonly TextFormat _text;
+    private readonly ValueScope _scope;
+    private readonly bool _readsHeader;
+
+    public LoggedText(string template)
+    {
+        _text = TextFormat.Parse(template);
+        _scope = _text.Scope;
+        _readsHeader = _text.Values.Any(value => value.Kind is ValueKind.Header or ValueKind.FullHeader);
+    }
+
+    /// <summary>Writes at most <see cref="RequestDetails.MaxValueLength"/> bytes, without a separator.</summary>
+    /// <param name="message">A request after all rules, or a connection.</param>
+    public void Write(scoped ref HeadWriter writer, scoped in MessageView message, RuleEnvironment environment)
+    {
+        var value = new HeadWriter(environment.ActionBuffer);
+        // A log has the headers that the client sent, and those that logins have set.
+        if (message.State is not null || _scope <= ValueScope.Tls)
+            _text.Write(ref value, _readsHeader ? message.State!.ViewRequest(isFinal: false) : message);
+        RequestDetails.AddValue(ref writer, value.Written);
     }
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using HaActors.Net.Model;
 using HaActors.Net.Syntax;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Matching;
@@ -61,6 +62,9 @@ public sealed record RequestValue : SyntaxEntry
     public ValueScope Scope { get; }
 
     public ValueKind Kind { get; internal init; }
+
+    /// <summary>The login that verifies the value, if any.</summary>
+    public LoginKinds Login { get; internal init; }
 
     internal ValueWriter Write { get; }
 

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using HaActors.Net.Common;
+using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Jwt;
 using HaActors.Proxy.Log;
 using HaActors.Proxy.Matching;
 
@@ -60,7 +62,11 @@ public static class RequestValues
             (scoped ref writer, scoped in _, text, _) => Write(ref writer, text))
         { Validate = ValidateConstant },
         new("auth_user", "The user that an earlier basic-auth rule has verified.", "%[auth_user]", ValueScope.Rules,
-            (scoped ref writer, scoped in message, _, _) => Write(ref writer, message.User)),
+            (scoped ref writer, scoped in message, _, _) => Write(ref writer, message.User))
+        { Login = LoginKinds.Password },
+        new("jwt(CLAIM)", "A claim of the token that jwt has verified.", "%[jwt(sub)]", ValueScope.Rules,
+            (scoped ref writer, scoped in message, name, _) => message.State?.Claims?.Find(name).TryWrite(ref writer) == true)
+        { Kind = ValueKind.Bytes, Login = LoginKinds.Token, Validate = JwtSyntax.ValidateClaim },
         new("unique_id", "The request's ID, a random UUID.", "%[unique_id]", ValueScope.Message,
             (scoped ref writer, scoped in message, _, _) => message.State is { } request && WriteId(ref writer, ref request.Id)),
         new("uuid", "A random UUID that differs for each request and each placeholder.", "%[uuid]", ValueScope.Message, WriteUuid),

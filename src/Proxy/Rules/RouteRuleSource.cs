@@ -9,6 +9,7 @@ internal enum RoutePhase
     Deny,
     Allow,
     Password,
+    Token,
     Login,
     Forwarding,
     RequestHeaders,

@@ -28,6 +28,8 @@ internal static class RuleMaps
         foreach (var list in (http.Route?.Denied ?? []).Append(http.Route?.Allowed).Where(list => list?.Downloads.IsEmpty == false))
             Read(list!.ToCondition(), found);
         Read(http.Route?.WaitingRoom?.Admitted, found);
+        foreach (var field in http.Route?.LogFields ?? [])
+            Add(TextFormat.Parse(field.Template).Converters, found);
         if (stick is { On: StickKey.Text })
             Add(TextFormat.Parse(stick.Name).Converters, found);
         Read(stick?.When, found);

@@ -5,6 +5,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Jwt;
 using HaActors.Proxy.Matching;
 using HaActors.Proxy.Preface;
 
@@ -82,6 +83,7 @@ internal sealed partial class TextCondition : CompiledCondition
         HttpSubject.TerminatedServerName => MatchesServerName(message.TlsServerName),
         HttpSubject.Alpn => MatchesProtocol(message.Preface.Protocols),
         HttpSubject.User => !message.User.IsEmpty && _asWritten.Matches(message.User),
+        HttpSubject.Value when _value!.Login == LoginKinds.Token => MatchesClaim(message.State?.Claims?.Find(_name) ?? default),
         HttpSubject.Value => MatchesRequestValue(message),
         HttpSubject.Cookie => MatchesCookie(message),
         HttpSubject.Query => MatchesQuery(message),
@@ -133,6 +135,22 @@ internal sealed partial class TextCondition : CompiledCondition
     {
         var text = new HeadWriter(_buffer);
         return _value!.Write(ref text, message, _name, UriForm.Forwarded) && !text.Overflowed && _asWritten.Matches(text.Written);
+    }
+
+    /// <summary>Tests each item of an array, and each word of a list of scopes.</summary>
+    private bool MatchesClaim(Claim claim)
+    {
+        var separators = TokenPolicy.IsScopeClaim(_name) ? " "u8 : default;
+        foreach (var item in claim)
+        {
+            foreach (var range in item.Text.Split(separators))
+            {
+                if (item.Text[range] is [_, ..] text && _asWritten.Matches(text))
+                    return true;
+            }
+        }
+
+        return false;
     }
 
     private bool MatchesProtocol(ReadOnlySpan<byte> protocols)

@@ -1,3 +1,4 @@
+using System.Text;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Matching;
 using Part = HaActors.Proxy.Rules.ValueKind;
@@ -12,6 +13,12 @@ public sealed partial class TextFormat
 {
     // One client usually has a whole /64.
     private static readonly AddressMask ClientNetwork = new(32, 64);
+
+    /// <summary>The values of the placeholders without their converters, such as <c>hdr(origin)</c>.</summary>
+    public IEnumerable<string> Calls =>
+        from part in _parts
+        where part.Value.Kind is not (Part.Literal or Part.Group)
+        select part.Text.Length == 0 ? part.Value.Name : $"{part.Value.Name}({Encoding.ASCII.GetString(part.Text)})";
 
     /// <summary>Returns the number of combinations of the request's values, or a number above the maximum.</summary>
     internal int CountKeys(scoped in MessageView message, bool isRaw, int max)

@@ -55,5 +55,12 @@ public sealed class TextKey(string text)
         return exists && writer is { Overflowed: false, Length: > 0 } ? KeyHash.Of(writer.Written) : null;
     }
 
+    /// <summary>True if the first key is not empty. Unlike <see cref="ReadFirst"/>, it computes no hash.</summary>
+    internal bool Exists(scoped in MessageView message)
+    {
+        var writer = new HeadWriter(BufferOf(message));
+        return Format.CountKeys(message, _isRaw, MaxCount) > 0 && Format.TryWriteKey(ref writer, message, _isRaw, 0) && writer.Length > 0;
+    }
+
     private static byte[] BufferOf(scoped in MessageView message) => message.Client.Connection.Loop.Rules.ActionBuffer;
 }

@@ -26,6 +26,7 @@ internal sealed class SiteStage(EventLoop loop) : RequestStage("site")
         var path = site.Select(request.Head, request.Bytes, request.Paths);
         request.Site = site;
         request.SkipsLog = !(request.Paths.FindLogSetting() ?? site.Settings.IsLogged);
+        request.LogFields = (request.Paths.FindLogFieldSource() ?? path).Backend.Http?.LogFields;
         request.Rules.Backend = path.Backend;
         KeepPathIfUnguarded(request, site, path);
         request.SiteHeaders = (request.Paths.Longest ?? path).Backend.Http?.SiteHeaders;

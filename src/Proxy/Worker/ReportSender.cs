@@ -24,6 +24,7 @@ internal static class ReportSender
             while (true)
             {
                 var report = changes.Omit(new WorkerReport(plane.ReadCounters(), [.. plane.Faults.Take().Select(ProxyFault.From)]));
+                report.Demands = plane.KeySets.ListDemands();
                 channel.Send(JsonSerializer.SerializeToUtf8Bytes(report, WorkerJson.Trusted));
                 Thread.Sleep(Interval);
                 // Awaits the acknowledgement, so that old reports do not pile up while the node is paused.

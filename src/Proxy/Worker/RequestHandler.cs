@@ -152,6 +152,10 @@ internal sealed class RequestHandler : IDisposable
             case SetBans bans:
                 _plane.SetBans(bans.Bans);
                 break;
+            case SetKeySets { Sets: var sets }:
+                foreach (var set in sets)
+                    _plane.KeySets.Set(set);
+                break;
             case SetTicketKeys tickets:
                 var keys = tickets.Keys.Select(TicketKey.Import).OfType<TicketKey>().ToList();
                 _plane.TicketKeys.Replace(keys[0], keys);

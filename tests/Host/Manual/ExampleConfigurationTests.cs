@@ -130,6 +130,7 @@ public sealed partial class ExampleConfigurationTests : IDisposable
             ".crl" => File.ReadAllText(_ca.Revoke()),
             ".html" => "<h1>Example</h1>",
             ".token" => "example-token",
+            ".secret" => new string('s', 32),
             _ => "",
         });
         File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);

@@ -12,6 +12,8 @@ internal sealed record KeyGuide(string Page, string Example)
     private const string Certificate = "certificate = \"/etc/haactors/fullchain.pem\"";
     private const string Key = "key = \"/etc/haactors/private.key\"";
     private const string Login = "forward-auth = \"http://10.0.0.31:9091/api/authz/forward-auth\"";
+    private const string JwtGuide = "web/api-tokens.md";
+    private const string Jwt = "jwt { issuer = \"https://login.example.com\", audience = shop }";
     private const string CorsGuide = "web/cors-and-hsts.md#allow-cross-origin-requests-cors";
     private const string Origins = "cors.origins = [\"https://app.example.com\"]";
     private const string Imap = "protocol = imap";
@@ -64,6 +66,14 @@ internal sealed record KeyGuide(string Page, string Example)
             "server-error-pages-for = all"),
         ["allow"] = Site("web/sites.md#allow-or-block-ip-addresses", To, "paths.\"/admin\".allow = [\"10.0.0.0/8\"]"),
         ["deny"] = Site("web/sites.md#allow-or-block-ip-addresses", To, "deny = [\"192.0.2.0/24\"]"),
+        ["jwt"] = Site(JwtGuide, To, Jwt),
+        ["jwt.issuer"] = Site(JwtGuide, To, Jwt),
+        ["jwt.audience"] = Site(JwtGuide, To, Jwt),
+        ["jwt.keys"] = Site($"{JwtGuide}#keys", To, Jwt, "jwt.keys = \"https://login.example.com/keys\""),
+        ["jwt.secret-file"] = Site($"{JwtGuide}#keys", To, Jwt, "jwt.secret-file = \"/etc/haactors/jwt.secret\""),
+        ["jwt.scopes"] = Site(JwtGuide, To, Jwt, "paths.\"/orders\".jwt.scopes = [orders]"),
+        ["jwt.claims"] = Site(JwtGuide, To, Jwt, "jwt.claims { email_verified = true }"),
+        ["jwt.headers"] = Site(JwtGuide, To, Jwt, "jwt.headers { X-User = sub }"),
         ["forward-auth"] = Site("web/logins.md#login-services", To, Login),
         ["forward-auth-headers"] = Site("web/logins.md#login-services", To, Login, "forward-auth-headers = [Remote-User]"),
         ["timeout"] = Site("web/recipes.md", To, "timeout = 5m"),
@@ -94,6 +104,7 @@ internal sealed record KeyGuide(string Page, string Example)
         ["cors.credentials"] = Site(CorsGuide, To, Origins, "cors.credentials = on"),
         ["cors.max-age"] = Site(CorsGuide, To, Origins, "cors.max-age = 2h"),
         ["log"] = Site("operations/logs.md#turn-the-log-off-for-a-site-or-path", To, "paths.\"/health\".log = off"),
+        ["log-fields"] = Site("reference/log-format.md#fields-of-a-site", To, "log-fields { team = \"%[hdr(X-Team)]\" }"),
         ["rules"] = Site("web/route-requests.md", To, "rules = [\"deny 405 if { method TRACE }\"]"),
         ["response-rules"] = Site("reference/rules.md", To, "response-rules = [\"del-header X-Powered-By\"]"),
         ["cache"] = Site("web/cache.md", To, "cache { default-max-age = 1m }"),

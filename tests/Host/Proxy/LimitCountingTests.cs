@@ -154,17 +154,6 @@ public sealed class LimitCountingTests : SiteProxyTest
         Assert.Contains(reason, TestConfig.ReadSingleError(text).Rule);
     }
 
-    [Theory]
-    [InlineData("%[hdr(remote-user)]", true)]
-    [InlineData("hdr(Remote-User)", true)]
-    [InlineData("%[hdr(X-Key)]", false)]
-    public void Limit_by_a_header_of_the_login_gets_a_warning(string key, bool warns)
-    {
-        var text = TextOf($"\"a.test\" {{ to = @A, forward-auth = \"http://{B.Endpoint}/auth\", rate-limit = \"1/1s by {key}\" }}");
-
-        Assert.Equal(warns, TestConfig.Text(text).Warnings.Any(warning => warning.Contains("limits apply before the login")));
-    }
-
     [Fact]
     public async Task Rules_count_by_a_header_of_the_login()
     {

@@ -5,6 +5,7 @@ using HaActors.Net.Mailboxes;
 using HaActors.Net.Model;
 using HaActors.Net.Names;
 using HaActors.Net.Status;
+using HaActors.Net.Traffic;
 using HaActors.Tests.Fakes;
 using HaActors.Tests.Shared;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -97,6 +98,7 @@ public sealed class StateFileTests : IDisposable
     [InlineData("bans")]
     [InlineData("intent.json")]
     [InlineData("discovery.json")]
+    [InlineData("key-sets.json")]
     [InlineData("templates")]
     [InlineData("primaries.json")]
     [InlineData("mailboxes.json")]
@@ -114,6 +116,7 @@ public sealed class StateFileTests : IDisposable
         state.OpenMailboxes();
         state.Attach(new HealthStateStore());
         state.Attach(new TemplateRegistry(TimeProvider.System));
+        state.Attach(new KeySetTable());
 
         Assert.Contains(path, Assert.Single(_problems.Current).Text);
         Assert.Equal(["first", "haactors-bans 2"], Directory.GetFiles(_files.Folder).Order().Select(File.ReadAllText));

@@ -13,7 +13,8 @@ need_debian "the counterpart tests" ip=iproute2 '/usr/lib/*/libpcap.so.0.8=libpc
     /usr/sbin/fcgiwrap=fcgiwrap /usr/lib/cgit/cgit.cgi=cgit /etc/gitweb.conf=gitweb /usr/share/perl5/CGI.pm=libcgi-pm-perl \
     /usr/sbin/smokeping=smokeping /usr/share/doc/ruby-railties=ruby-railties puma=puma \
     named=bind9 nsupdate=bind9-dnsutils jq=jq certutil=libnss3-tools /usr/sbin/pgbouncer=pgbouncer \
-    lexicon=lexicon /usr/lib/python3/dist-packages/dns=python3-dnspython \
+    lexicon=lexicon /usr/lib/python3/dist-packages/dns=python3-dnspython /usr/lib/python3/dist-packages/jwt=python3-jwt \
+    /usr/lib/python3/dist-packages/cryptography=python3-cryptography \
     || die "the counterpart tests need these packages"
 conda_packages=(mysql-server=8.4 mysql-client=8.4 consul oauth2-proxy)
 for program in mysqld mysql consul oauth2-proxy; do
@@ -27,4 +28,8 @@ done
 [ -d "$artifacts/applications/node_modules/node-red" ] \
     || npm install --prefix "$artifacts/applications" --no-audit --no-fund --ignore-scripts --omit=optional node-red@5.0.12 \
     || die "npm could not install Node-RED"
+[ -d "$artifacts/applications/node_modules/oidc-provider" ] \
+    || npm install --prefix "$artifacts/applications" --no-audit --no-fund --ignore-scripts --omit=optional \
+        oidc-provider@9.18.0 jose@6.3.3 \
+    || die "npm could not install oidc-provider and jose"
 . "$root/tests/Lab/Counterparts/install-recipes.sh"
