@@ -61,23 +61,25 @@ internal static class DownloadedConditions
         HttpCondition.Any { Origin: null } any => any with { Parts = [.. any.Parts.Select(part => Mark(part, blocks))] },
         HttpCondition.Not not => not with { Part = Mark(not.Part, !blocks) },
         HttpCondition.FirstRequest { Test: { } test } first => first with { Test = Mark(test, blocks) },
-        HttpCondition.Downloaded list when blocks => OrAbsentMaps(list with { Use = Register(list.Use with { Blocks = true }) }),
-        _ => blocks ? OrAbsentMaps(condition) : condition,
+        HttpCondition.Downloaded list when blocks => GuardMaps(list with { Use = Register(list.Use with { Blocks = true }) }, blocks),
+        _ => GuardMaps(condition, blocks),
     };
 
-    private static HttpCondition OrAbsentMaps(HttpCondition test)
+    /// <summary>A map without a copy yields its default value, which must not admit a client.</summary>
+    private static HttpCondition GuardMaps(HttpCondition test, bool blocks)
     {
-        HttpCondition[] absent =
+        var absent = new HttpCondition.Any(
         [
             .. from text in test.Leaves.OfType<HttpCondition.Text>()
                where text.Converters.Length > 0
                from call in TextFormat.SplitAtCommas(text.Converters).Select(RuleTokenizer.SplitCall)
-               where call.Name.StartsWith("map", StringComparison.Ordinal)
                let source = call.Argument?.Split(',')[0] ?? ""
-               where ListSource.IsDownload(source)
+               where call.Name.StartsWith("map", StringComparison.Ordinal) && ListSource.IsDownload(source)
                select new HttpCondition.Downloaded(ListUse.AbsenceOf(source), new HttpCondition.Any([])),
-        ];
-        return absent.Length == 0 ? test : new HttpCondition.Any([test, .. absent]);
+        ]);
+        if (absent.Parts.IsEmpty)
+            return test;
+        return blocks ? new HttpCondition.Any([absent, test]) : new HttpCondition.All([new HttpCondition.Not(absent), test]);
     }
 
     private static HttpCondition.Downloaded Parse(string[] words, string source, bool readsKeys)

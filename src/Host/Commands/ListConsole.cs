@@ -10,7 +10,7 @@ internal sealed class ListConsole(NodeConsole console)
         console.ExecuteAsync(output, format => Task.FromResult(Rows.ToResult([.. console.Settings.Downloads.Select(ToRow)], format)));
 
     /// <param name="name">Empty for all lists.</param>
-    public Task<CommandResult> UpdateAsync(string name, string accept) => console.ExecuteAsync(async () =>
+    public Task<CommandResult> UpdateAsync(string name, string accept, Action<string> progress) => console.ExecuteAsync(async () =>
     {
         if (accept is not ("yes" or "no"))
             return new CommandResult(false, $"-accept {accept}: must be yes or no");
@@ -20,6 +20,7 @@ internal sealed class ListConsole(NodeConsole console)
         if (lists.Count == 0)
             return new CommandResult(false, name.Length == 0 ? "No list is downloaded." : $"No downloaded list is named {name}.");
 
+        progress($"Downloading {string.Join(", ", lists.Select(list => list.Name))}");
         var updates = await console.Downloads.UpdateAsync(lists, acceptsChange: accept == "yes");
         var unreached = updates.SelectMany(update => update.Unreached).Distinct().ToList();
         var note = unreached.Count == 0 ? "" : $"\nNot confirmed by {string.Join(", ", unreached)}.";

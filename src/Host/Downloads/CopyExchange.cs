@@ -30,8 +30,11 @@ internal sealed record ListPeers(Func<IReadOnlyList<ClusterNode>> List, Func<Clu
 /// <summary>Both sides of the exchange by which every node gets the newest copy of a list. Thread-safe.</summary>
 internal sealed class CopyExchange(CopyStore store)
 {
-    // In Base64, it stays below the 128,000 bytes of a cluster message.
+    // A part of the wire format. In Base64, it stays below the 128,000 bytes of a cluster message.
     private const int ChunkBytes = 80 << 10;
+
+    // More would delay the cluster's other messages on a slow link.
+    private static readonly ParallelOptions InFlight = new() { MaxDegreeOfParallelism = 6 };
 
     private readonly SemaphoreSlim _fetching = new(1, 1);
 
@@ -80,14 +83,14 @@ internal sealed class CopyExchange(CopyStore store)
     private static async Task<byte[]?> TryCopyAsync(ClusterNode peer, ListDownload list, ListCopy copy, ListPeers peers)
     {
         var content = new byte[Math.Clamp(copy.Bytes, 0, InputFile.MaxBytes)];
-        for (var offset = 0; offset < content.Length;)
+        var hasFailed = false;
+        await Parallel.ForAsync(0, (content.Length + ChunkBytes - 1) / ChunkBytes, InFlight, async (index, _) =>
         {
-            var reply = await peers.SendAsync(peer, new ListRequest([list.Id]) { Digest = copy.Digest, Offset = offset });
-            if (reply is not { Chunk: [_, ..] chunk } || !chunk.AsSpan().TryCopyTo(content.AsSpan(offset)))
-                return null;
-            offset += chunk.Length;
-        }
-
-        return ListContent.DigestOf(content) == copy.Digest ? content : null;
+            var request = new ListRequest([list.Id]) { Digest = copy.Digest, Offset = index * ChunkBytes };
+            var reply = hasFailed ? null : await peers.SendAsync(peer, request);
+            if (reply is not { Chunk: [_, ..] chunk } || !chunk.AsSpan().TryCopyTo(content.AsSpan(request.Offset)))
+                hasFailed = true;
+        });
+        return !hasFailed && ListContent.DigestOf(content) == copy.Digest ? content : null;
     }
 }

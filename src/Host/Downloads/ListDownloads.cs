@@ -122,10 +122,10 @@ internal sealed partial class ListDownloads(
         else if (attempt.Error.Length > 0 && attempt.Error != before.Attempt?.Error)
             LogFailed(logger, list.Name, attempt.Error);
 
-        await ApplyAsync();
         var announcement = new ListRequest([list.Id]) { IsAnnouncement = true };
-        var replies = await Task.WhenAll(Peers.List().Select(async peer => (peer.Name, Reply: await Peers.SendAsync(peer, announcement))));
-        var unreached = replies.Where(each => each.Reply is not { States: [var state] } reply
+        var replies = Task.WhenAll(Peers.List().Select(async peer => (peer.Name, Reply: await Peers.SendAsync(peer, announcement))));
+        await ApplyAsync();
+        var unreached = (await replies).Where(each => each.Reply is not { States: [var state] } reply
             || (reply.Used.Contains(list.Id) && CopyStore.IsNewer(copy, state.Copy)));
         return new ListUpdate(list, attempt, hasChanged, [.. unreached.Select(each => each.Name)]);
     }

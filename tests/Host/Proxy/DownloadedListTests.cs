@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using HaActors.Host.Lists;
 using HaActors.Net.Traffic;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Proxy;
 
@@ -37,6 +38,26 @@ public sealed class DownloadedListTests : WorkerTest
         Assert.Equal("403 200 200", await StatusesAsync("10.0.0.1", Node, OtherProxy));
         await UpdateAsync(null);
         Assert.Equal("200", await StatusesAsync(Listed));
+    }
+
+    [Theory]
+    [InlineData("ha.services.tcp.deny", "192.0.2.1", "127.0.0.1")]
+    [InlineData("ha.services.tcp.allow", "127.0.0.1", "192.0.2.1")]
+    [InlineData("ha.clients.banned", "192.0.2.1", "127.0.0.1")]
+    public async Task Service_refuses_connections_without_a_copy(string key, string admitting, string refusing)
+    {
+        var service = TestPorts.NextEndpoint();
+        Configure($$"""
+            ha.lists.x { url = "https://a.test/x", blocks-private = on }
+            ha.services.tcp { listen = "{{service}}", to = "{{App.Endpoint}}" }
+            {{key}} = ["list:x"]
+            """);
+        Assert.Equal("", await SendAsync(Honest, endpoint: service));
+
+        await UpdateAsync(admitting);
+        Assert.Contains("app", await SendAsync(Honest, endpoint: service));
+        await UpdateAsync(refusing);
+        Assert.Equal("", await SendAsync(Honest, endpoint: service));
     }
 
     [Fact]
@@ -91,6 +112,7 @@ public sealed class DownloadedListTests : WorkerTest
     [InlineData("{ path -f list:x }", "/a", "/b/../a")]
     [InlineData("{ host -f list:x } { path /a }", "*.example", "/a")]
     [InlineData("{ path,map(list:x) -m found }", "/a bad", "/a")]
+    [InlineData("!{ path,map(list:x,good) good }", "/a bad", "/a")]
     public async Task Block_list_of_texts_gives_503_without_a_copy(string condition, string copy, string blocked)
     {
         Configure(Entry + $"ha.frontends.www.rules = [\"deny if {condition}\"]");
@@ -117,12 +139,12 @@ public sealed class DownloadedListTests : WorkerTest
         string.Join(' ', await Task.WhenAll(clients.Select(async client => (await SendAsync(client))[9..12])));
 
     /// <summary>Returns the whole response; empty after a reset.</summary>
-    private async Task<string> SendAsync(string client, string target = "/", string preface = "")
+    private async Task<string> SendAsync(string client, string target = "/", string preface = "", IPEndPoint? endpoint = null)
     {
         using var socket = new TcpClient();
         try
         {
-            await socket.ConnectAsync(Endpoint);
+            await socket.ConnectAsync(endpoint ?? Endpoint);
             var request = $"{preface}GET {target} HTTP/1.0\r\nHost: a.example\r\nX-Forwarded-For: {client}\r\n\r\n";
             await socket.GetStream().WriteAsync(Encoding.ASCII.GetBytes(request));
             return await new StreamReader(socket.GetStream()).ReadToEndAsync().WaitAsync(Patience);

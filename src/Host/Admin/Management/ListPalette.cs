@@ -18,6 +18,6 @@ internal static class ListPalette
                 Optional("name", "Only this list.") with { IsPositional = true },
                 Optional("accept", "yes: accept it even if it has lost half of its entries, or covers far more addresses.", "no", "yes"),
             ],
-            run => new ListConsole(run.Console).UpdateAsync(run["name"], run["accept"])),
+            run => new ListConsole(run.Console).UpdateAsync(run["name"], run["accept"], run.Progress)),
     ];
 }
