@@ -15,6 +15,7 @@ internal static class GrowthBench
         ("lists", ListGrowth.Measure),
         ("downloads", DownloadGrowth.Measure),
         ("certificates", CertificateGrowth.Measure),
+        ("names", NameGrowth.Measure),
         ("servers", ServerGrowth.Measure),
         ("nodes", ClusterGrowth.Measure),
     ];

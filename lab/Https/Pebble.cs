@@ -18,11 +18,14 @@ internal sealed class Pebble
     /// <param name="target">The address that every name resolves to.</param>
     /// <param name="dnsPort">Another port makes the CA query a name server that the caller runs on its host.</param>
     /// <param name="badNonces">The percentage of good nonces that the CA rejects.</param>
+    /// <param name="servesDns">True if other hosts may use its DNS server. See <see cref="ResolverWrapper"/>.</param>
     public Pebble(
-        string host, string address, string target, TimeSpan lifetime, bool requiresEab = false, int dnsPort = 8053, int badNonces = 10)
+        string host, string address, string target, TimeSpan lifetime, bool requiresEab = false, int dnsPort = 8053, int badNonces = 10,
+        bool servesDns = false)
     {
         (_host, _address) = (host, address);
         WriteServerCertificate();
+        File.WriteAllText(PathOf("resolv.conf"), $"nameserver {address}\n");
         File.WriteAllText(PathOf("json"), JsonSerializer.Serialize(new
         {
             pebble = new
@@ -39,8 +42,8 @@ internal sealed class Pebble
             },
         }));
         Shell.Start(PathOf("dns.log"), "ip", BuildNetnsArguments(
-            "pebble-challtestsrv", "-dns01=127.0.0.1:8053", $"-management={address}:8055", "-http01=", "-https01=", "-tlsalpn01=",
-            $"-defaultIPv4={target}", "-defaultIPv6=")).Dispose();
+            "pebble-challtestsrv", $"-dns01=127.0.0.1:8053{(servesDns ? $",{address}:53" : "")}", $"-management={address}:8055",
+            "-http01=", "-https01=", "-tlsalpn01=", $"-defaultIPv4={target}", "-defaultIPv6=")).Dispose();
         Shell.Start(Log, "ip", BuildNetnsArguments(
             "env", "PEBBLE_VA_NOSLEEP=1", $"PEBBLE_WFE_NONCEREJECT={badNonces}", "PEBBLE_AUTHZREUSE=0",
             "pebble", "-config", PathOf("json"), "-dnsserver", $"127.0.0.1:{dnsPort}")).Dispose();
@@ -68,6 +71,9 @@ internal sealed class Pebble
     /// <summary>The configuration that makes all frontends use this CA.</summary>
     public string Config => $"ha.frontend-defaults.tls.acme {{ directory = \"{DirectoryUrl}\", ca-file = \"{CaFile}\" }}";
 
+    /// <summary>The start of a command line whose program uses the CA's DNS server. "ip netns exec" gives it its own mounts.</summary>
+    public string[] ResolverWrapper => ["sh", "-c", $"mount --bind {PathOf("resolv.conf")} /etc/resolv.conf && exec \"$@\"", "sh"];
+
     public int Orders => CountLogLines("orders in the db");
 
     public int Accounts => CountLogLines("accounts in memory");
@@ -77,6 +83,11 @@ internal sealed class Pebble
     public int Certificates => CountLogLines("Issued certificate serial");
 
     private string Log => PathOf("log");
+
+    /// <summary>Replaces the address of a name. Null restores the default.</summary>
+    public void SetAddress(string name, string? address) => Shell.Run("ip", BuildNetnsArguments(
+        "curl", "-fsS", "--noproxy", "*", "-d", JsonSerializer.Serialize(new { host = name, addresses = new[] { address } }),
+        $"{DnsUrl}/{(address is null ? "clear" : "add")}-a"));
 
     /// <summary>Delays the CA's connections to port 80, which keeps an order open for a few seconds.</summary>
     public void HoldValidations() => Shell.Run("ip", BuildNetnsArguments(

@@ -13,6 +13,7 @@ using HaActors.Actors.Gossip;
 using HaActors.Actors.Guardian;
 using HaActors.Actors.Health;
 using HaActors.Actors.Intent;
+using HaActors.Actors.ListedNames;
 using HaActors.Actors.Mailboxes;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
@@ -236,6 +237,10 @@ internal static class NodeActors
             .Handles<IAcmeQuery>()
             .Receives<ClusterSnapshot>()
             .Receives<SettingsChanged>();
+
+        yield return new ChildSpec("names", settings => NameActor.Props(Replication(settings), services.ListedNames))
+            .Handles<INameQuery>()
+            .Receives<ClusterSnapshot>();
 
         if (services.Connections is { } connections)
         {

@@ -6,6 +6,7 @@ using HaActors.Actors.Cluster;
 using HaActors.Actors.Gossip;
 using HaActors.Actors.Health;
 using HaActors.Actors.Intent;
+using HaActors.Actors.ListedNames;
 using HaActors.Actors.Mailboxes;
 using HaActors.Actors.Model;
 using HaActors.Actors.Monitoring;
@@ -161,6 +162,9 @@ public sealed record NodeServices(
 
     /// <summary>The cluster's ACME accounts, certificates and orders.</summary>
     public AcmeTable Acme { get; } = new(Time);
+
+    /// <summary>The names that commands and files have listed for sites.</summary>
+    public NameTable ListedNames { get; } = new(Time);
 
     /// <summary>The renewed certificates that the data plane presents.</summary>
     public LiveCertificates Certificates { get; init; } = new();

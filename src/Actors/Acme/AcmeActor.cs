@@ -53,13 +53,13 @@ internal sealed class AcmeActor : ReplicatedTableActor<AcmeEntry>
         UpdatePeers(MinorityDelay);
     }
 
-    protected override IEnumerable<AcmeEntry> ReadAll() => EntriesToSend(_table.Entries);
+    protected override IEnumerable<AcmeEntry> ReadAll() => EntriesToSend(_table.Entries.Concat(_table.ListedEntries));
 
     protected override void Merge(IReadOnlyList<AcmeEntry> entries)
     {
         if (!_isAuthenticated)
             return;
-        _table.Merge(entries);
+        _table.Merge(entries.Select(entry => (entry as ListedAcmeEntry)?.Entry ?? entry));
         foreach (var digest in entries.OfType<AcmeDigest>().Where(each => each.Stamp > (_digests.GetValueOrDefault(each.Id)?.Stamp ?? -1)))
             _digests[digest.Id] = digest;
         UpdatePeers(_table.Peers.OrderDelay);
@@ -95,10 +95,12 @@ internal sealed class AcmeActor : ReplicatedTableActor<AcmeEntry>
         ? new(true, $"Retrying {count} failed {(count == 1 ? "order" : "orders")}. See haactors certificate show for the result.")
         : new(false, "no failed certificate order is waiting for its next attempt") { IsRedundant = true };
 
+    private static AcmeEntry Wrap(AcmeEntry entry) => AcmeEntry.IsListed(entry.Id) ? new ListedAcmeEntry(entry) : entry;
+
     private static string IdOf(NodeMember node) => $"{node.Name}/{node.Incarnation}";
 
     private IEnumerable<AcmeEntry> EntriesToSend(IEnumerable<AcmeEntry> entries) =>
-        _isAuthenticated && _ownId is not null && _others.Count > 0 ? entries.Append(_table.Digest with { Id = _ownId }) : [];
+        _isAuthenticated && _ownId is not null && _others.Count > 0 ? entries.Select(Wrap).Append(_table.Digest with { Id = _ownId }) : [];
 
     private void UpdatePeers(TimeSpan orderDelay)
     {

@@ -35,7 +35,7 @@ public sealed record AcmePeers(ImmutableDictionary<string, AcmeDigest?> Digests,
     };
 
     /// <summary>True if this node has every ACME entry that its peers have, and the peers have applied every entry of this node.</summary>
-    public bool AreInSyncWith(AcmeDigest own) => Digests.Values.All(digest => digest?.Hash == own.Hash);
+    public bool AreInSyncWith(AcmeDigest own) => Digests.Values.All(digest => digest?.HasEntriesOf(own) == true);
 
     /// <summary>
     /// Returns the node that orders a certificate: the one that has already started the order, otherwise the first by name. After failed

@@ -23,7 +23,10 @@ public sealed class AcmeTable(TimeProvider time)
 
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<string, AcmeEntry[]> _records = [];
+    private readonly ListedRecords _listed = new();
     private volatile AcmeDigest? _digest;
+    private string? _hash;
+    private long _newestStamp;
     private long _version;
     private volatile AcmePeers _peers = AcmePeers.None;
 
@@ -37,10 +40,21 @@ public sealed class AcmeTable(TimeProvider time)
     /// </summary>
     public event Action<ImmutableArray<AcmeEntry>>? Changed;
 
+    /// <summary>Raised under the table's lock with the id of each record that has changed. Handlers must not block.</summary>
+    public event Action<string>? RecordChanged;
+
     /// <summary>Returns a task that completes when the work that <see cref="Applying"/> has begun so far is done.</summary>
     public Func<Task> WhenApplied { get; set; } = () => Task.CompletedTask;
 
+    /// <summary>All but the <see cref="ListedEntries"/>.</summary>
     public IEnumerable<AcmeEntry> Entries => _records.SelectMany(record => record.Value);
+
+    /// <summary>The entries of listed names. There can be many thousands, so no step of an order may visit them all.</summary>
+    public IEnumerable<AcmeEntry> ListedEntries => _listed.Entries;
+
+    /// <summary>The orders that have challenges, including superseded ones.</summary>
+    public IEnumerable<AcmeRenewal> Validating => Entries.Concat(_listed.Validating.SelectMany(FindAll)).OfType<AcmeRenewal>()
+        .Where(renewal => !renewal.Challenges.IsEmpty);
 
     public bool IsEmpty => _records.IsEmpty;
 
@@ -61,7 +75,7 @@ public sealed class AcmeTable(TimeProvider time)
     public T? Find<T>(string id) where T : AcmeEntry => (T?)Array.Find(FindAll(id), entry => entry is T);
 
     /// <summary>Returns the entries with this id, which form one record. The caller must not change the array.</summary>
-    public AcmeEntry[] FindAll(string id) => _records.TryGetValue(id, out var record) ? record : [];
+    public AcmeEntry[] FindAll(string id) => _records.TryGetValue(id, out var record) ? record : _listed.Find(id);
 
     /// <summary>False if the order or its certificate has been written since the given entry was read.</summary>
     public bool IsCurrent(AcmeRenewal renewal) => RenewalOf(renewal.Id) is var latest
@@ -98,12 +112,13 @@ public sealed class AcmeTable(TimeProvider time)
         lock (_lock)
         {
             var added = new List<AcmeEntry>();
-            foreach (var entry in entries.Where(entry => entry is not AcmeDigest))
+            foreach (var entry in entries.Where(entry => entry is not (AcmeDigest or ListedAcmeEntry)))
             {
                 var record = FindAll(entry.Id);
                 if (Array.Exists(record, known => known.GetType() == entry.GetType() && ByAge.Compare(entry, known) <= 0))
                     continue;
-                _records[entry.Id] = [.. record.Where(known => known.GetType() != entry.GetType()), entry];
+                SetRecord(entry.Id, [.. record.Where(known => known.GetType() != entry.GetType()), entry]);
+                _newestStamp = Math.Max(_newestStamp, entry.Stamp);
                 added.Add(entry);
             }
 
@@ -117,7 +132,8 @@ public sealed class AcmeTable(TimeProvider time)
     {
         lock (_lock)
         {
-            var waiting = Wanted.Select(RenewalOf).Where(renewal => renewal is { Failures: > 0, IsOrdering: false }).ToList();
+            var waiting = Wanted.Concat(ListedEntries.OfType<AcmeRenewal>().Select(each => each.Id)).Select(RenewalOf)
+                .Where(renewal => renewal is { Failures: > 0, IsOrdering: false }).ToList();
             var holds = Entries.OfType<AcmeRenewal>()
                 .Where(each => each.Id.StartsWith(HoldPrefix, StringComparison.Ordinal) && each.RetryAt > time.GetUtcNow()).ToList();
             WriteUnlessChanged(waiting.Concat(holds).Select(renewal => renewal.RetryNow()), node);
@@ -150,13 +166,13 @@ public sealed class AcmeTable(TimeProvider time)
             if (IsEmpty || peers.ReasonNotToOrder(time) is not null || peers.Digests.Values.Any(each => each is null))
                 return;
             // The newest entry limits the clock, so that nodes with different clocks remove the same records.
-            var now = Math.Min(time.GetUtcNow().ToUnixTimeMilliseconds(), Entries.Max(entry => entry.Stamp));
-            var limit = now - (long)Retention.TotalMilliseconds;
+            var limit = Math.Min(time.GetUtcNow().ToUnixTimeMilliseconds(), _newestStamp) - (long)Retention.TotalMilliseconds;
+            RemoveListed(limit);
             var old = _records.Where(record => record.Value.All(entry => GetEndOfUse(entry) < limit)).Select(record => record.Key).ToList();
             var wanted = peers.Digests.Values.SelectMany(each => each!.Wanted).Concat(Wanted);
             if (old.Count == 0 || old.Except(wanted).ToList() is not [_, ..] unused)
                 return;
-            unused.ForEach(id => _records.TryRemove(id, out _));
+            unused.ForEach(id => SetRecord(id, []));
             OnChanged([]);
         }
     }
@@ -167,6 +183,33 @@ public sealed class AcmeTable(TimeProvider time)
         AcmeCertificate certificate => certificate.NotAfter.ToUnixTimeMilliseconds(),
         _ => entry.Stamp,
     };
+
+    // The limit moves once a day, because a removal visits all records.
+    private void RemoveListed(long limit)
+    {
+        if (_listed.RemoveOlderThan(limit - (limit % TimeSpan.MillisecondsPerDay)) is not [_, ..] ids)
+            return;
+        ids.ForEach(id => RecordChanged?.Invoke(id));
+        OnChanged([]);
+    }
+
+    private void SetRecord(string id, AcmeEntry[] record)
+    {
+        if (AcmeEntry.IsListed(id))
+        {
+            _listed.Set(id, record);
+        }
+        else
+        {
+            _hash = null;
+            if (record.Length > 0)
+                _records[id] = record;
+            else
+                _records.TryRemove(id, out _);
+        }
+
+        RecordChanged?.Invoke(id);
+    }
 
     private T WithStamp<T>(T entry, string node) where T : AcmeEntry =>
         entry with { Stamp = Math.Max(time.GetUtcNow().ToUnixTimeMilliseconds(), (Find<T>(entry.Id)?.Stamp ?? 0) + 1), Author = node };
@@ -179,14 +222,19 @@ public sealed class AcmeTable(TimeProvider time)
         Changed?.Invoke(toSend);
     }
 
-    // Nodes of all releases must compute the same hash.
     private AcmeDigest ComputeDigest()
     {
         lock (_lock)
         {
-            var versions = string.Join('\n', Entries.Order(ByAge).Select(entry => $"{entry.Id} {entry.Stamp} {entry.Author}"));
-            var hash = IsEmpty ? "" : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(versions)));
-            return _digest = new AcmeDigest("", hash, [.. Wanted.Take(AcmeDigest.MaxWanted)]) { Stamp = _version };
+            _hash ??= ComputeHash();
+            return _digest = new("", _hash, [.. Wanted.Take(AcmeDigest.MaxWanted)]) { Stamp = _version, ListedHash = _listed.Hash };
         }
+    }
+
+    // Nodes of all releases must compute the same hash.
+    private string ComputeHash()
+    {
+        var versions = string.Join('\n', Entries.Order(ByAge).Select(entry => $"{entry.Id} {entry.Stamp} {entry.Author}"));
+        return IsEmpty ? "" : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(versions)));
     }
 }

@@ -56,6 +56,9 @@ public interface ICertificateQuery : INodeQuery;
 /// <summary>A request that concerns ACME orders.</summary>
 public interface IAcmeQuery : INodeQuery;
 
+/// <summary>Handled by the actor of the listed names.</summary>
+public interface INameQuery : INodeQuery;
+
 /// <summary>Handled by the barrier actor.</summary>
 public interface IBarrierQuery : INodeQuery;
 

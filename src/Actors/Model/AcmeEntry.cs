@@ -13,6 +13,7 @@ namespace HaActors.Actors.Model;
 [JsonDerivedType(typeof(AcmeCertificate), "certificate")]
 [JsonDerivedType(typeof(AcmeRenewal), "renewal")]
 [JsonDerivedType(typeof(AcmeDigest), "digest")]
+[JsonDerivedType(typeof(ListedAcmeEntry), "listed")]
 public abstract record AcmeEntry(string Id)
 {
     /// <summary>When it was written, in Unix milliseconds. The later entry wins.</summary>
@@ -23,9 +24,15 @@ public abstract record AcmeEntry(string Id)
     [JsonRequired]
     public string Author { get; init; } = "";
 
+    /// <summary>True if the id is that of a listed name's certificate.</summary>
+    public static bool IsListed(string id) => id.StartsWith(AcmeSettings.ListedPrefix, StringComparison.Ordinal);
+
     /// <summary>Omits the private keys.</summary>
     public sealed override string ToString() => $"{GetType().Name} {Id}";
 }
+
+/// <summary>Carries the entry of a listed name to a peer. Release 0.13 skips it, and so still arrives at the same digest.</summary>
+public sealed record ListedAcmeEntry(AcmeEntry Entry) : AcmeEntry("");
 
 /// <summary>An account at a CA.</summary>
 /// <param name="Key">ECDSA P-256, as PEM.</param>
@@ -119,7 +126,7 @@ public sealed record NameLookups(string[] Addresses, int Changes, DateTimeOffset
 /// instead of a time.
 /// </summary>
 /// <param name="Id">The node's name and incarnation.</param>
-/// <param name="Hash">Equal on nodes with equal entries.</param>
+/// <param name="Hash">Equal on nodes with equal entries, apart from those of listed names.</param>
 /// <param name="Wanted">The certificates in the node's configuration.</param>
 public sealed record AcmeDigest(string Id, string Hash, ImmutableArray<string> Wanted) : AcmeEntry(Id)
 {
@@ -128,6 +135,14 @@ public sealed record AcmeDigest(string Id, string Hash, ImmutableArray<string> W
 
     private static readonly ConditionalWeakTable<AcmeDigest, HashSet<string>> WantedSets = [];
 
+    /// <summary>Equal on nodes with equal entries of listed names. Null from release 0.13.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? ListedHash { get; init; }
+
+    public bool HasEntriesOf(AcmeDigest other) => Hash == other.Hash && (ListedHash is null || ListedHash == other.ListedHash);
+
     /// <summary>A node whose list was cut is assumed to have every certificate. Its peers take over those that it does not order.</summary>
-    public bool CanOrder(string id) => Wanted.Length >= MaxWanted || WantedSets.GetValue(this, each => [.. each.Wanted]).Contains(id);
+    public bool CanOrder(string id) => IsListed(id)
+        ? ListedHash is not null
+        : Wanted.Length >= MaxWanted || WantedSets.GetValue(this, each => [.. each.Wanted]).Contains(id);
 }

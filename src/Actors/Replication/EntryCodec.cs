@@ -64,6 +64,7 @@ internal static class EntryCodec<TEntry>
 [JsonSerializable(typeof(TemplateAssignment))]
 [JsonSerializable(typeof(SharedTicketKey))]
 [JsonSerializable(typeof(AcmeEntry))]
+[JsonSerializable(typeof(ListedName))]
 [JsonSerializable(typeof(LimitCountBatch))]
 [JsonSerializable(typeof(ClusterMessages.TrafficReport))]
 [JsonSerializable(typeof(EventMessages.NodeEvent))]

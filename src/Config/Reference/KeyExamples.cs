@@ -42,6 +42,7 @@ internal static partial class KeyExamples
         ["health"] = "\"/health\"",
         ["monitor"] = "\"/\"",
         ["aliases"] = "[\"www.example.com\"]",
+        ["listed-names"] = "[\"/etc/haactors/customers.txt\"]",
         ["allow"] = "[\"10.0.0.0/8\"]",
         ["deny"] = "[\"192.0.2.0/24\"]",
         ["rules"] = "[\"deny if { path-beg /admin }\"]",

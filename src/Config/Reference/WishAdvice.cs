@@ -32,6 +32,9 @@ internal static class WishAdvice
         ("client-ca client-auth ssl-client-certificate tls.client-ca", "https",
             "client certificates belong to the frontend. For one site, set ha.frontends.sites-https.tls.client-auth.staff "
             + "{ names = [admin.example.com], client-ca = \"/etc/haactors/ca.pem\" }. See docs/web/tls.md"),
+        ("on-demand on-demand-tls custom-domains customer-domains aliases-file names-file", "respond",
+            "a site takes further names from listed-names = [\"/etc/haactors/customers.txt\"], and gets a certificate for each. "
+            + "See docs/web/customer-domains.md"),
         ("buffering", "buffer-responses",
             "buffer-requests and buffer-responses each turn one direction on or off. Both are off by default, except for PHP"),
         ("hide", "respond",

@@ -32,6 +32,9 @@ internal sealed record Site(
     /// <summary>Likewise, the monitors of its <c>routes</c>.</summary>
     public ImmutableArray<MonitorSettings> RouteMonitors { get; init; } = [];
 
+    /// <summary>Null without <c>listed-names</c>. <see cref="SiteBinder"/> completes it.</summary>
+    public NameListSettings? NameList { get; init; }
+
     public SiteSettings Settings { get; } = new([.. Hosts.Select(host => host.Text)], UsesTls, [.. Routes.Select(route => route.Path)])
     {
         OwnFrontend = OwnFrontend,

@@ -31,6 +31,7 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
         {
             Frontends = [.. services.Frontends.Select(frontend => BindFrontend(frontend, sites, bound))],
             Backends = [.. _backends.Values],
+            NameLists = NameListReader.Bind(sites, bound, reading),
         };
     }
 
@@ -85,7 +86,12 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
                         ServerGroup = groups.GetValueOrDefault(backend.Name),
                         Guards = route.Path.Guards | (hasNamedRules ? GuardKinds.NamedRules : GuardKinds.None),
                     };
-        return site.Settings with { Paths = [.. paths], HidesHttp3 = frontend is not null && HidesHttp3(site, frontend) };
+        return site.Settings with
+        {
+            Paths = [.. paths],
+            HidesHttp3 = frontend is not null && HidesHttp3(site, frontend),
+            HasListedNames = site.NameList is not null,
+        };
     }
 
     /// <summary>Returns the <see cref="SitePath.ServerGroup"/> of each backend that has one.</summary>

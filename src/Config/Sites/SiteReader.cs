@@ -93,6 +93,7 @@ internal static class SiteReader
         {
             Monitor = MonitorReader.Read(section, site.Routes),
             RouteMonitors = MonitorReader.ReadOfRoutes(section, site.Routes),
+            NameList = NameListReader.Read(section, site),
         };
         section.RejectUnknownKeys();
         return site;

@@ -43,7 +43,7 @@ internal static class UnguardedNames
             .DistinctBy(each => each.Name).ToDictionary();
 
     /// <summary>As in the handshake: the exact name, or else the longest wildcard.</summary>
-    private static ClientAuthSettings? Find(Dictionary<string, ClientAuthSettings> byName, string name)
+    public static ClientAuthSettings? Find(Dictionary<string, ClientAuthSettings> byName, string name)
     {
         var auth = byName.GetValueOrDefault(name);
         for (var dot = name.IndexOf('.'); dot >= 0 && auth is null; dot = name.IndexOf('.', dot + 1))

@@ -39,7 +39,7 @@ internal sealed class UnreachableRules(NodeConfiguration services, ConfigObject 
         || (test.Subject is HttpSubject.Header or HttpSubject.FullHeader && test.Name.Equals("host", StringComparison.OrdinalIgnoreCase));
 
     /// <summary>The names or <c>*.DOMAIN</c> of which the host must match one; null if another host can meet the condition.</summary>
-    private static List<string>? FindRequiredHosts(HttpCondition? condition) => condition switch
+    public static List<string>? FindRequiredHosts(HttpCondition? condition) => condition switch
     {
         HttpCondition.Text { Match: HttpMatch.Exact, Converters: "" } test when IsHostTest(test) =>
             [.. test.Values.Select(value => value.Split(':')[0].TrimEnd('.').ToLowerInvariant())],
@@ -100,7 +100,7 @@ internal sealed class UnreachableRules(NodeConfiguration services, ConfigObject 
         rules.Zip(SiteEntries.ItemsOf(lines));
 
     private static bool MayServe(SiteSettings site, string host) =>
-        new SiteIndex([site]).Find(host) is not null
+        site.HasListedNames || new SiteIndex([site]).Find(host) is not null
         || (host is ['*', .. var domain] && site.HostNames.Any(own => own.EndsWith(domain, StringComparison.Ordinal)));
 
     private void Record(ConfigValue line, HttpRule rule, string? reason)

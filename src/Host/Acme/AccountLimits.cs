@@ -17,6 +17,9 @@ internal sealed class AccountLimits(AcmeContext context)
     // Repeated attempts leave a third of the account's orders to the sites that are likely to succeed.
     private const int ReservedOrders = 100;
 
+    // Listed names leave this much of each limit to the configured ones. It also covers a domain's first names, which are not counted.
+    private const int ReservedForSites = 15;
+
     private readonly Lock _lock = new();
 
     /// <summary>Returns why an order that is due cannot start, or null if it can.</summary>
@@ -35,9 +38,10 @@ internal sealed class AccountLimits(AcmeContext context)
             wait ??= FindHold(wanted, scope, now);
         if (!wanted.Settings.HasRateLimits)
             return wait;
+        var reserve = running + (wanted.Settings.IsListed ? ReservedForSites : 0);
         foreach (var domain in ListCountedDomains(wanted, current))
-            wait ??= FindEmptyBucket(wanted, domain, LetsEncrypt.CertificatesPerDomain, running);
-        var reserve = running + (RenewalPolicy.IsRepeat(renewal) ? ReservedOrders : 0);
+            wait ??= FindEmptyBucket(wanted, domain, LetsEncrypt.CertificatesPerDomain, reserve);
+        reserve += RenewalPolicy.IsRepeat(renewal) ? ReservedOrders : 0;
         return wait ?? FindEmptyBucket(wanted, NewOrders, LetsEncrypt.OrdersPerAccount, reserve);
     }
 

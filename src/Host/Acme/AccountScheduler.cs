@@ -47,7 +47,7 @@ internal sealed partial class AccountScheduler(AcmeContext context, Action? onAt
         }
 
         if (_readingWindows.IsCompleted)
-            started.Add(_readingWindows = _windows.RunAsync(wanted, stop));
+            started.Add(_readingWindows = _windows.RunAsync(wanted.FindAll(each => !each.Settings.IsListed), stop));
         return Task.WhenAll(started);
     }
 
@@ -120,7 +120,10 @@ internal sealed partial class AccountScheduler(AcmeContext context, Action? onAt
         // A domain with one certificate is far from its limit, and needs no record.
         foreach (var domain in result.Issued is null ? [] : _limits.ListCountedDomains(order.Wanted, order.Current))
         {
-            if (pass.Wanted.Exists(other => other != order.Wanted && other.RegisteredDomains.Contains(domain)))
+            var isShared = order.Wanted.Settings.IsListed
+                ? order.Wanted.IsInLargeDomain
+                : pass.Wanted.Exists(other => other != order.Wanted && other.RegisteredDomains.Contains(domain));
+            if (isShared)
                 _limits.CountNewCertificate(order.Wanted, domain);
         }
     }

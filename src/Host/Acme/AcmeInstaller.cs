@@ -31,14 +31,19 @@ internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificate
     private int _endingCount;
     private volatile IReadOnlyList<Challenge> _standing = [];
 
+    /// <summary>Finds a certificate that serves a name until its own is issued, such as the one that it had as a listed name.</summary>
+    public Func<string, AcmeCertificate?> FindByName { get; init; } = _ => null;
+
     /// <summary>Called by one thread at a time.</summary>
-    public void Update(NodeConfiguration services)
+    /// <param name="listed">The listed names whose orders are due.</param>
+    public void Update(NodeConfiguration services, IEnumerable<ConfiguredCertificate>? listed = null)
     {
         var configured = ConfiguredCertificate.ListAll(services);
         var covered = configured.Where(new WantedCertificates(context).UsesWildcard).ToList();
-        _standing = context.Table.Peers.OrderDelay > TimeSpan.Zero ? [.. configured.SelectMany(GetStatelessChallenges)] : [];
+        var isCutOff = context.Table.Peers.OrderDelay > TimeSpan.Zero;
+        _standing = isCutOff ? [.. configured.Concat(listed ?? []).SelectMany(GetStatelessChallenges)] : [];
         InstallChallenges();
-        if (!TryInstallCertificates(covered))
+        if (!TryInstallCertificates(configured, covered))
             return;
 
         var status = configured.Except(covered).ToDictionary(each => each.Id, GetRenewalStatus);
@@ -51,8 +56,7 @@ internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificate
     {
         lock (_challengeLock)
         {
-            var open = context.Table.Entries.OfType<AcmeRenewal>().Where(renewal => !renewal.Challenges.IsEmpty)
-                .OrderByDescending(renewal => renewal.Stamp)
+            var open = context.Table.Validating.OrderByDescending(renewal => renewal.Stamp)
                 .SelectMany(renewal => context.Table.RenewalOf(renewal.Id).Challenges).Concat(_standing).ToList();
             if (!open.SequenceEqual(_challenges))
                 (_challenges, live.Challenges) = (open, open.Count == 0 ? null : new ChallengeResponses(open));
@@ -75,12 +79,15 @@ internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificate
 
     /// <summary>Returns false if a change has to wait for a later pass.</summary>
     /// <param name="covered">The sites that use a wildcard.</param>
-    private bool TryInstallCertificates(List<ConfiguredCertificate> covered)
+    private bool TryInstallCertificates(IEnumerable<ConfiguredCertificate> configured, List<ConfiguredCertificate> covered)
     {
         var all = context.Table.Entries.OfType<AcmeCertificate>().ToDictionary(entry => entry.Id);
         var added = all.Values.Where(IsNew).ToList();
         foreach (var site in covered.Where(site => all.ContainsKey(site.Wildcard!.Id)))
             all[site.Id] = all[site.Wildcard!.Id];
+        var missing = configured.Where(each => !all.ContainsKey(each.Id)).SelectMany(each => each.Settings.Names).ToList();
+        foreach (var earlier in missing.Select(FindByName).OfType<AcmeCertificate>())
+            all[earlier.Id] = earlier;
         var now = context.Time.GetUtcNow();
         var ending = all.Values.Count(entry => LiveCertificates.IsEnding(entry.NotBefore, entry.NotAfter, now));
         if (ending == _endingCount && all.Count == _installed.Count && all.All(x => x.Value == _installed.GetValueOrDefault(x.Key)))
@@ -137,7 +144,7 @@ internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificate
         : $"{error[..(MaxErrorBeforeAdvice / 2)]}...{error[^(MaxErrorBeforeAdvice / 2)..]}{RetryAdvice}";
 
     // The limit comes first, because the cause of the last failure may have been corrected since.
-    private static string? DescribeDelay(OrderWait? wait, AcmeRenewal renewal) =>
+    public static string? DescribeDelay(OrderWait? wait, AcmeRenewal renewal) =>
         wait is null || renewal.Error is null ? wait?.Reason ?? renewal.Error : $"{wait.Reason}; last attempt: {renewal.Error}";
 
     private void ReportProblem(ConfiguredCertificate wanted, AcmeCertificate? current, string? error, bool isDelayed)

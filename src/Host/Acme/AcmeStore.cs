@@ -11,12 +11,13 @@ namespace HaActors.Host.Acme;
 
 /// <summary>
 /// Stores the <see cref="AcmeTable"/> as one record per id, <c>acme/ID.json</c>. Releases up to 0.5 also wrote a single file,
-/// <c>acme.json</c>, which is merged, and deleted once all records are written. A failed write is reported and repeated. Thread-safe.
+/// <c>acme.json</c>, which is merged, and deleted once all records are written. The records of listed names are in
+/// <c>acme/listed</c>, where release 0.13 does not load them. A failed write is reported and repeated. Thread-safe.
 /// </summary>
 /// <param name="path">The path of <c>acme.json</c>.</param>
 internal sealed partial class AcmeStore(string path, AcmeTable table, NodeProblems problems, ILogger logger)
 {
-    public const string Name = "acme.json", FolderName = "acme";
+    public const string Name = "acme.json", FolderName = "acme", ListedFolderName = "listed";
 
     private const string Extension = ".json";
 
@@ -29,7 +30,7 @@ internal sealed partial class AcmeStore(string path, AcmeTable table, NodeProble
     private readonly Dictionary<string, StateFile<AcmeEntry[]>> _rejected = [];
     private readonly Dictionary<string, AcmeEntry[]> _records = [];
     private readonly Lock _lock = new();
-    private long _savedVersion;
+    private readonly ChangedKeys _changed = new();
     private bool _isLoaded;
     private bool _hasMergedSingleFile;
     private bool _isFailing;
@@ -53,7 +54,11 @@ internal sealed partial class AcmeStore(string path, AcmeTable table, NodeProble
             _isLoaded = true;
             var single = Open(path).Load() ?? [];
             _hasMergedSingleFile = single.Length > 0;
-            TryFileOperation(LoadRecords);
+            TryFileOperation(() => LoadRecords(_folder));
+            TryFileOperation(() => LoadRecords(Path.Combine(_folder, ListedFolderName)));
+            table.RecordChanged += _changed.Add;
+            foreach (var entry in table.Entries.Concat(table.ListedEntries))
+                _changed.Add(entry.Id);
             table.Merge(_records.Values.SelectMany(record => record).Concat(single), isLocal: true);
         }
     }
@@ -73,19 +78,13 @@ internal sealed partial class AcmeStore(string path, AcmeTable table, NodeProble
     {
         lock (_lock)
         {
-            var version = table.Version;
-            if (!_isLoaded || version == _savedVersion)
-                return false;
-            var changed = table.Entries.Select(entry => entry.Id).Union(_records.Keys)
-                .Where(id => !table.FindAll(id).SequenceEqual(_records.GetValueOrDefault(id, []))).Take(MaxRecordsPerSave).ToList();
-            if (!TryFileOperation(() => changed.ForEach(WriteRecord)))
+            if (!_isLoaded || (_changed.IsEmpty && !_isFailing && !_hasMergedSingleFile) || !TryFileOperation(WriteChanged))
                 return false;
 
             _isFailing = false;
             problems.Clear(ProblemKind.Disk, _folder);
-            if (changed.Count == MaxRecordsPerSave)
+            if (!_changed.IsEmpty)
                 return true;
-            _savedVersion = version;
             // It would otherwise keep the keys of removed sites for ever.
             if (_hasMergedSingleFile && TryFileOperation(() => File.Delete(path)))
                 _hasMergedSingleFile = false;
@@ -101,13 +100,28 @@ internal sealed partial class AcmeStore(string path, AcmeTable table, NodeProble
             hasMore = SaveChanges();
     }
 
-    private void LoadRecords()
+    private void WriteChanged()
     {
-        if (!Directory.Exists(_folder))
+        var changed = _changed.Take().FindAll(id => !table.FindAll(id).SequenceEqual(_records.GetValueOrDefault(id, [])));
+        var written = 0;
+        try
+        {
+            for (; written < Math.Min(changed.Count, MaxRecordsPerSave); written++)
+                WriteRecord(changed[written]);
+        }
+        finally
+        {
+            changed[written..].ForEach(_changed.Add);
+        }
+    }
+
+    private void LoadRecords(string folder)
+    {
+        if (!Directory.Exists(folder))
             return;
-        foreach (var file in Directory.GetFiles(_folder, $"*{Extension}.rejected*"))
+        foreach (var file in Directory.GetFiles(folder, $"*{Extension}.rejected*"))
             LoadAndReport(file[..file.LastIndexOf(".rejected", StringComparison.Ordinal)]);
-        foreach (var file in Directory.GetFiles(_folder, $"*{Extension}"))
+        foreach (var file in Directory.GetFiles(folder, $"*{Extension}"))
         {
             if (ReadRecord(file) is [var first, ..] record && PathOf(first.Id) == file)
                 _records[first.Id] = record;
@@ -154,7 +168,7 @@ internal sealed partial class AcmeStore(string path, AcmeTable table, NodeProble
     {
         var isFileName = id.Length is > 0 and <= 100 && id.All(c => char.IsAsciiLetterOrDigit(c) || c == '-');
         var name = isFileName ? id : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(id)), 0, 16);
-        return Path.Combine(_folder, name + Extension);
+        return Path.Combine(_folder, AcmeEntry.IsListed(id) ? ListedFolderName : "", name + Extension);
     }
 
     private bool TryFileOperation(Action operation)

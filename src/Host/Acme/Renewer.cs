@@ -22,7 +22,8 @@ internal sealed class Renewer(AcmeContext context, Action? onAttemptEnded = null
     public void RequestRetry() => _isRetryRequested = true;
 
     /// <summary>Starts the work that is due. The task completes when that work has ended; the next pass need not wait for it.</summary>
-    public Task RunAsync(NodeConfiguration services, CancellationToken stop)
+    /// <param name="listed">The listed names whose turn it is. An order is abandoned if its name is no longer among them.</param>
+    public Task RunAsync(NodeConfiguration services, CancellationToken stop, IEnumerable<ConfiguredCertificate>? listed = null)
     {
         if (!ReferenceEquals(services, _services))
             OnSettingsChanged(services);
@@ -30,7 +31,7 @@ internal sealed class Renewer(AcmeContext context, Action? onAttemptEnded = null
         var wanted = new WantedCertificates(context).List(services);
         if (_isRetryRequested && IsReadyToRetry())
             RetryFailed(wanted);
-        var byAccount = wanted.ToLookup(each => each.AccountId);
+        var byAccount = wanted.Concat(listed ?? []).ToLookup(each => each.AccountId);
         var accounts = byAccount.Select(each => each.Key).ToHashSet();
         foreach (var id in accounts.Where(id => !_schedulers.ContainsKey(id)))
             _schedulers[id] = new AccountScheduler(context, onAttemptEnded);

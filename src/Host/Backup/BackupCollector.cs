@@ -72,7 +72,7 @@ internal sealed class BackupCollector(string stateFolder, Action<string> note)
         where !BackupArchive.IsArchive(file)
         select file;
 
-    private static bool IsAcmeRecord(string path) => Path.GetDirectoryName(path) == AcmeStore.FolderName;
+    private static bool IsAcmeRecord(string path) => path.StartsWith($"{AcmeStore.FolderName}/", StringComparison.Ordinal);
 
     private void AddState()
     {
@@ -101,6 +101,7 @@ internal sealed class BackupCollector(string stateFolder, Action<string> note)
             .. Path.GetFileName(read.Own!.Folder) == DedicatedFolder ? ListFolder(read.Own.Folder) : [],
             .. read.Files.Concat(own.Files).Select(file => file.File),
             .. TlsCertificate.ListFileBased(read.Settings!.Services).SelectMany(each => new[] { each.ChainFile, each.KeyFile }),
+            .. read.Settings.Services.NameLists.SelectMany(list => list.Files),
             .. runtime.SelectMany(value => Directory.Exists(value.Value) ? Directory.GetFiles(value.Value, "*.servers") : [value.Value]),
         ];
         foreach (var file in files.Select(file => Path.GetFullPath(file)).Except(copies))

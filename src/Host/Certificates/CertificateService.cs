@@ -2,7 +2,10 @@ using System.Threading.Channels;
 using HaActors.Actors;
 using HaActors.Config;
 using HaActors.Host.Acme;
+using HaActors.Host.ListedNames;
 using HaActors.Host.State;
+using HaActors.Net.Certificates;
+using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Status;
 
@@ -25,6 +28,7 @@ internal sealed class CertificateService : IDisposable
     private readonly CertificateWatcher _watcher;
     private readonly InternalRenewer _internal;
     private readonly ITimer _timer;
+    private List<ConfiguredCertificate> _listedOrders = [];
     private bool _usesAcme;
 
     /// <summary>
@@ -32,14 +36,23 @@ internal sealed class CertificateService : IDisposable
     /// certificates.
     /// </summary>
     /// <param name="isWithheld">See <see cref="ConfigOverlay.IsWithheld"/>.</param>
+    /// <param name="readCopy">See <see cref="NameService.ReadCopy"/>.</param>
     public CertificateService(
-        Func<HostSettings> settings, NodeServices services, StateFile<string>? rootFingerprint, Func<string, bool> isWithheld)
+        Func<HostSettings> settings, NodeServices services, StateFile<string>? rootFingerprint, Func<string, bool> isWithheld,
+        Func<ListDownload, byte[]?> readCopy)
     {
         _settings = settings;
         var logger = services.Logs.CreateLogger("acme");
         var file = new AcmeStore(AcmeStore.DefaultPath, services.Acme, services.Problems, logger);
         _acme = new AcmeContext(settings().Services.Node.Name, services.Acme, file, services.Problems, services.Time, logger);
-        _installer = new AcmeInstaller(_acme, services.Certificates);
+        var nameFile = Path.Combine(Path.GetDirectoryName(AcmeStore.DefaultPath)!, NameFormat.FileName);
+        Names = new NameService(_acme, services.ListedNames, services.Certificates.Listed, nameFile, WakeUp) { ReadCopy = readCopy };
+        services.ListedNames.WhenApplied = async () =>
+        {
+            await Names.WhenUpdated();
+            await services.DataPlane.PingAsync();
+        };
+        _installer = new AcmeInstaller(_acme, services.Certificates) { FindByName = Names.FindCertificate };
         _renewer = new Renewer(_acme, WakeUp);
         RetryFailedOrders();
         _watcher = new CertificateWatcher(services.Certificates, services.Problems, services.Time, services.Logs.CreateLogger("tls"))
@@ -55,6 +68,8 @@ internal sealed class CertificateService : IDisposable
         _ = Task.Run(RunAsync);
     }
 
+    public NameService Names { get; }
+
     public void Dispose()
     {
         _timer.Dispose();
@@ -64,12 +79,17 @@ internal sealed class CertificateService : IDisposable
     }
 
     /// <summary>Completes the pending writes.</summary>
-    public void Flush() => _acme.File.Flush();
+    public void Flush()
+    {
+        Names.Flush();
+        _acme.File.Flush();
+    }
 
     /// <summary>Repeats the failed orders soon, within the limits of the CA.</summary>
     public void RetryFailedOrders() => _renewer.RequestRetry();
 
-    private void WakeUp() => _wakeUps.Writer.TryWrite(true);
+    /// <summary>Requests a pass. Does not block.</summary>
+    public void WakeUp() => _wakeUps.Writer.TryWrite(true);
 
     private async Task RunAsync()
     {
@@ -78,9 +98,14 @@ internal sealed class CertificateService : IDisposable
         var exporting = Task.CompletedTask;
         while (await _wakeUps.Reader.WaitToReadAsync() && _wakeUps.Reader.TryRead(out _))
         {
-            Update(_settings());
+            var host = _settings();
+            Update(host);
             if (_usesAcme)
-                _ = ReportIfFailsAsync(() => _renewer.RunAsync(_settings().Services, _stop.Token));
+            {
+                _ = ReportIfFailsAsync(() => Names.RunAsync(host.Services, _stop.Token));
+                _ = ReportIfFailsAsync(() => _renewer.RunAsync(host.Services, _stop.Token, _listedOrders));
+            }
+
             if (_usesAcme && exporting.IsCompleted)
                 exporting = ReportIfFailsAsync(() => exporter.RunAsync(_settings().Services, _stop.Token));
             await Task.Delay(PausePerCertificate * _acme.Table.Wanted.Length, _acme.Time);
@@ -90,22 +115,36 @@ internal sealed class CertificateService : IDisposable
     private void Update(HostSettings host, bool isStarting = false)
     {
         var settings = host.Services;
-        try
+        ReportIfFails(() =>
         {
-            _internal.Poll(host, _acme.Time.GetUtcNow().UtcDateTime);
             _usesAcme = _usesAcme || !_acme.Table.IsEmpty || AcmeSettings.ListAll(settings).Any();
             if (_usesAcme)
-            {
                 _acme.File.Load();
+        });
+        // Separately, because commands wait for it.
+        ReportIfFails(() => _listedOrders = Names.Update(settings));
+        ReportIfFails(() =>
+        {
+            _internal.Poll(host, _acme.Time.GetUtcNow().UtcDateTime);
+            if (_usesAcme)
+            {
                 _acme.Table.SetWantedCertificates([.. new WantedCertificates(_acme).List(settings).Select(each => each.Id)]);
                 _acme.Table.RemoveUnused();
                 // The start does not wait for the disk.
                 if (!isStarting && _acme.File.SaveChanges())
                     WakeUp();
-                _installer.Update(settings);
+                _installer.Update(settings, _listedOrders);
             }
 
             _watcher.Poll(settings);
+        });
+    }
+
+    private void ReportIfFails(Action run)
+    {
+        try
+        {
+            run();
         }
         catch (Exception error)
         {

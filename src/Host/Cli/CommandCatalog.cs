@@ -81,6 +81,7 @@ internal sealed class CommandCatalog(TextWriter output, TextWriter errors, strin
                 "node drain NODE: Moves all VIPs off a node, until undrain"),
             Group("vip", "vip show [VIP]: Shows the owner of each VIP"),
             new("certificate", CreateCertificateGroup),
+            Group("name"),
             Group("cache"),
             Group("ban"),
             Group("limit"),

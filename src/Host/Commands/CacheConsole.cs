@@ -61,7 +61,7 @@ internal sealed partial class CacheConsole(NodeConsole console)
         return new CachePurge { Backend = backend };
     }
 
-    /// <summary>All names of a site have the same pages. The names that match a wildcard may each have their own.</summary>
+    /// <summary>A site and its aliases have the same pages. Each listed name, and each that matches a wildcard, may have its own.</summary>
     private IEnumerable<CachePurge> WithAliases(CachePurge purge)
     {
         var settings = console.Settings;
@@ -69,7 +69,8 @@ internal sealed partial class CacheConsole(NodeConsole console)
             return named.Hosts.Select(host => purge with { Host = host });
         var hasOwnBackends = settings.Backends.Where(backend => backend.Http.Cache is not null).Select(backend => backend.Name)
             .Except(settings.Sites.SelectMany(site => site.Backends)).Any();
-        if (hasOwnBackends || purge.Host is "" or ['*', ..] || new SiteIndex(settings.Sites).Find(purge.Host) is not null)
+        var owner = console.FindListingSite(purge.Host) ?? new SiteIndex(settings.Sites).Find(purge.Host);
+        if (hasOwnBackends || purge.Host is "" or ['*', ..] || owner is not null)
             return [purge];
         throw new FormatException($"{purge.Host}: no site has this name; haactors site show lists them");
     }

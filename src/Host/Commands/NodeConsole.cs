@@ -11,6 +11,7 @@ using HaActors.Config.Values;
 using HaActors.Host.Commands.Metrics;
 using HaActors.Host.Downloads;
 using HaActors.Host.History;
+using HaActors.Host.ListedNames;
 using HaActors.Host.Lists;
 using HaActors.Host.Peers;
 using HaActors.Net.Model;
@@ -57,6 +58,8 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     public IListAccess? Lists => reloader.Lists;
 
     public ListDownloads Downloads => reloader.Downloads;
+    /// <inheritdoc cref="Reloader.ListedNames"/>
+    public NameService? ListedNames => reloader.ListedNames;
 
     /// <inheritdoc cref="Reloader.Loaded"/>
     public ConfigResult Loaded => reloader.Loaded;
@@ -129,6 +132,11 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 
     /// <summary>Translates between generated names and those that the operator wrote.</summary>
     public ServiceMap Names => ServiceMap.Of(Settings);
+
+    /// <summary>Returns the site that serves a host as a listed name, or null.</summary>
+    public SiteSettings? FindListingSite(string host) => ListedNames?.CatalogOf(reloader.Current.Services).FindServed(host) is { } claim
+        ? Settings.Sites.FirstOrDefault(site => site.Name == claim.Site)
+        : null;
 
     /// <summary>Returns the status of the discovery sources, which supply servers that are not listed in the configuration.</summary>
     public async Task<IReadOnlyCollection<ServerMessages.SourceRow>> GetSourcesAsync() => ReferenceEquals(Settings, reloader.Active.Current)

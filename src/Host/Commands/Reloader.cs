@@ -3,6 +3,7 @@ using HaActors.Actors.Messages;
 using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Host.Downloads;
+using HaActors.Host.ListedNames;
 using HaActors.Host.Lists;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
@@ -108,6 +109,9 @@ internal sealed partial class Reloader
 
     /// <summary>The changes that scripts have made to lists and maps. Null if the node has no worker process.</summary>
     public IListAccess? Lists { get; set; }
+
+    /// <summary>The listed names of sites. Null if nothing applies them.</summary>
+    public NameService? ListedNames { get; set; }
 
     /// <summary>The renewals of certificates that are in use. Null if nothing renews them.</summary>
     public LiveCertificates? Certificates { private get; set; }

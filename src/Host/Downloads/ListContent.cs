@@ -4,6 +4,7 @@ using System.Text.Unicode;
 using HaActors.Config;
 using HaActors.Config.Lists;
 using HaActors.Config.Routing;
+using HaActors.Config.Sites;
 using HaActors.Host.Lists;
 using HaActors.Net.Downloads;
 using HaActors.Net.Files;
@@ -103,8 +104,19 @@ internal static class ListContent
             CountAddresses(use, lines);
         else if (use.Form == ListForm.Values)
             DownloadedConditions.Parse(use, InputFile.SplitLines(use.Source, lines));
+        else if (use.Form == ListForm.Names)
+            ValidateNames(InputFile.SplitLines(use.Source, lines));
         else
             new FileSnapshot(new() { [use.Source] = lines }).Replay(() => ValidateMap(use));
+    }
+
+    // One customer's invalid name must not hold back the others, so only a text that is mostly something else is refused.
+    private static void ValidateNames(List<FileLine> lines)
+    {
+        if (lines.Count > NameListSettings.MaxNames)
+            throw new FormatException($"it has more than {NameListSettings.MaxNames} names");
+        if (2 * HostNameText.ParseLines(lines.Select(line => line.Text)).Invalid.Count > lines.Count)
+            throw new FormatException("most of its lines are not host names");
     }
 
     private static void ValidateMap(ListUse use)

@@ -153,8 +153,11 @@ internal static partial class NodeProcess
             services.Relay.NodeLeft += node => connections.OnNodeLeft(node.Name);
             using var certificates = new CertificateService(
                 () => reloader.Current, services, state.OpenRootFingerprint(),
-                file => reloader.Loaded.Overlay?.IsWithheld?.Invoke(file) == true);
+                file => reloader.Loaded.Overlay?.IsWithheld?.Invoke(file) == true, reloader.Downloads.Read);
             reloader.Certificates = services.Certificates;
+            reloader.ListedNames = certificates.Names;
+            reloader.Reloaded += _ => certificates.WakeUp();
+            reloader.Downloads.Changed += certificates.WakeUp;
             state.AddFlush(certificates.Flush);
             SaveAcceptedFiles(new AcceptedFiles(stateFolder), reloader, services, state);
             reloader.FoundNoChange += certificates.RetryFailedOrders;

@@ -15,6 +15,9 @@ internal sealed class SharedState
     // Their list must fit into one reply.
     private const int MaxSweptSessions = 200_000;
 
+    // A listed name has about 4 kB with its certificate.
+    private const int MaxHostsPerRequest = 250;
+
     private readonly ConcurrentDictionary<IPNetwork, NetworkBan> _changedBans = [];
     private readonly ConcurrentDictionary<WorkerProcess, bool> _pendingSweeps = [];
     private readonly ConfigurationState _configuration;
@@ -30,6 +33,7 @@ internal sealed class SharedState
         Certificates.ChallengesChanged += () => control.Post(() => SendChallenges(workers.Current));
         // The certificate service is not an actor, and must learn whether the worker rejects a certificate.
         Certificates.Changed += () => control.Run(() => SendCertificates(workers.Current));
+        Certificates.Listed.Changed += (hosts, removed) => control.Post(() => SendListedHosts(workers.Current, hosts, removed));
         Certificates.RevocationFileChanging += (file, content) =>
             control.Run(() => configuration.ReplaceFile(file, content, workers.Current));
         // A reload or a peer sets thousands of bans in a row, so they are sent in batches, and the caller does not wait.
@@ -53,6 +57,18 @@ internal sealed class SharedState
         SendTicketKeys(worker);
         worker.Apply(new SetCertificates(_accepted, FileSnapshot.Empty));
         SendChallenges(worker);
+        var hosts = Certificates.Listed.All.ToList();
+        SendListedHosts(worker, hosts, []);
+        // A worker that resumes after a failed upgrade may have others.
+        worker.Send(new RetainListedHosts([.. hosts.Select(host => host.Name)]));
+    }
+
+    private static void SendListedHosts(WorkerProcess? worker, IEnumerable<ListedHost> hosts, IReadOnlyCollection<string> removed)
+    {
+        foreach (var chunk in hosts.Chunk(MaxHostsPerRequest))
+            worker?.Send(new ChangeListedHosts([.. chunk], []));
+        if (removed.Count > 0)
+            worker?.Send(new ChangeListedHosts([], [.. removed]));
     }
 
     private void SendTicketKeys(WorkerProcess? worker) => worker?.Send(new SetTicketKeys([.. TicketKeys.All.Select(key => key.Export())]));

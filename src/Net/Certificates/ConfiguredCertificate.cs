@@ -25,6 +25,9 @@ public sealed class ConfiguredCertificate(AcmeSettings settings, NodeConfigurati
     /// <summary>For a site: a wildcard certificate with the same CA and key type that has all of its names. Otherwise null.</summary>
     public ConfiguredCertificate? Wildcard { get; private set; }
 
+    /// <summary>For a listed name: true if so many others share its registered domain that the CA's limit matters.</summary>
+    public bool IsInLargeDomain { get; init; }
+
     public bool HasWildcardName { get; } = settings.Names.Any(name => name[0] == '*');
 
     /// <summary>Lists each certificate once.</summary>

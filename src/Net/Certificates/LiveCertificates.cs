@@ -40,6 +40,9 @@ public sealed class LiveCertificates
         }
     }
 
+    /// <summary>The listed names of sites with their certificates. Their changes do not raise <see cref="Changed"/>.</summary>
+    public ListedHosts Listed { get; } = new();
+
     /// <summary>The status of each ACME certificate, keyed by <see cref="AcmeSettings.Id"/>.</summary>
     public IReadOnlyDictionary<string, RenewalStatus> Status
     {

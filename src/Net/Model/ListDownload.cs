@@ -57,6 +57,9 @@ public enum ListForm
     /// <summary>Through a converter. The worker reads the copy itself.</summary>
     Map,
 
+    /// <summary>As the listed names of a site. The node reads the copy.</summary>
+    Names,
+
     /// <summary>Not at all. The worker gets one byte if a list that is not optional has no copy, and otherwise none.</summary>
     Absence,
 }

@@ -57,6 +57,9 @@ public sealed record NodeConfiguration(
 
     /// <summary>The <c>ha.sites</c> entries. Their frontends and backends are among the others.</summary>
     public ImmutableArray<SiteSettings> Sites { get; init; } = [];
+
+    /// <summary>One for each site that has <c>listed-names</c>.</summary>
+    public ImmutableArray<NameListSettings> NameLists { get; init; } = [];
 }
 
 /// <summary>The <c>ha.clients</c> block.</summary>

@@ -16,7 +16,7 @@ public static class SiteKeys
         .. OfSite(Value, "monitor-interval", "monitor-timeout", "monitor-expect-status", "monitor-expect-string"),
         .. OfSite(Url, "monitor"),
         .. OfSite(List, "aliases"),
-        .. OfSite(Set, "certificate"),
+        .. OfSite(Set, "certificate", "listed-names", "listed-addresses"),
         .. OfSite(Block, "acme", "paths"),
 
         new("to", Set, Anywhere, Target, OwnPool) { Target = RouteTarget.Servers },

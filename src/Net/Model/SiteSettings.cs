@@ -36,6 +36,9 @@ public sealed record SiteSettings(ImmutableArray<string> Hosts, bool UsesTls, Im
     /// <summary>True if <see cref="PlainFrontend"/> serves it too, instead of redirecting to its <see cref="Frontend"/>.</summary>
     public bool AlsoServesHttp { get; init; }
 
+    /// <summary>True if it also serves the names of its <see cref="NameListSettings"/>.</summary>
+    public bool HasListedNames { get; init; }
+
     /// <summary>Null if visitors and the status probe decide whether the site is down.</summary>
     public MonitorSettings? Monitor { get; init; }
 

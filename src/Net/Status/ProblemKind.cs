@@ -84,6 +84,7 @@ public enum ProblemKind
     /// <summary>Subject: the ID of the certificate.</summary>
     Acme,
     AcmeExport,
+    ListedNames,
     InternalRoot,
     CertificateFile,
     CertificateUpdate,

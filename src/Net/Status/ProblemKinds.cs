@@ -110,6 +110,7 @@ public static class ProblemKinds
         new(ProblemKind.Certificate, "certificate show", SubjectKind.Certificate) { BlocksClients = true },
         new(ProblemKind.Acme, "certificate show") { Timing = AlertTiming.Slow },
         new(ProblemKind.AcmeExport, "certificate show"),
+        new(ProblemKind.ListedNames, "name show"),
         new(ProblemKind.InternalRoot, "certificate show"),
         new(ProblemKind.CertificateFile, "certificate show"),
         new(ProblemKind.CertificateUpdate, "certificate show"),

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Net.Certificates;
 using HaActors.Net.Model;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Core;
@@ -11,6 +12,7 @@ internal sealed class SiteTable
 {
     private readonly ServerNameMap<LoopSite> _byHost = new(wildcardsSpanLabels: true);
     private readonly Dictionary<string, LoopSite> _byName = [];
+    private readonly Dictionary<string, LoopSite> _withListedNames = [];
     private readonly LoopSite? _other;
     private readonly LoopSite _toHttps;
     private readonly LoopSite _toHttpsUnlogged;
@@ -26,6 +28,8 @@ internal sealed class SiteTable
         foreach (var site in sites)
         {
             var compiled = site.IsServedBy(frontend) ? _byName[site.Name] = Compile(site) : RedirectFor(site);
+            if (site.HasListedNames)
+                _withListedNames[site.Name] = compiled;
             foreach (var host in site.HostNames)
             {
                 if (host == SiteSettings.AnyHost)
@@ -48,8 +52,14 @@ internal sealed class SiteTable
 
     public LoopSite? FindByName(string name) => _byName.GetValueOrDefault(name);
 
-    public LoopSite? Find(RequestHead head, ReadOnlySpan<byte> bytes) =>
-        head.TryGetValue(bytes, "host"u8, out var host) && _byHost.TryFind(head.NormalizeHost(host, out var length)[..length], out var site)
-            ? site
-            : _other;
+    /// <summary>Prefers the configured names and wildcards to the listed names, and those to the site for any host.</summary>
+    public LoopSite? Find(RequestHead head, ReadOnlySpan<byte> bytes, ListedHosts listed)
+    {
+        if (!head.TryGetValue(bytes, "host"u8, out var host))
+            return _other;
+        var name = head.NormalizeHost(host, out var length)[..length];
+        if (_byHost.TryFind(name, out var site))
+            return site;
+        return listed.TryFind(name, out var found) && _withListedNames.TryGetValue(found.Site, out site) ? site : _other;
+    }
 }

@@ -42,6 +42,8 @@ internal abstract record WorkerRequest<T> : WorkerRequest;
 [JsonDerivedType(typeof(SetTicketKeys), nameof(SetTicketKeys))]
 [JsonDerivedType(typeof(SetCertificates), nameof(SetCertificates))]
 [JsonDerivedType(typeof(SetChallenges), nameof(SetChallenges))]
+[JsonDerivedType(typeof(ChangeListedHosts), nameof(ChangeListedHosts))]
+[JsonDerivedType(typeof(RetainListedHosts), nameof(RetainListedHosts))]
 [JsonDerivedType(typeof(ConfigureLog), nameof(ConfigureLog))]
 [JsonDerivedType(typeof(KillSessions), nameof(KillSessions))]
 [JsonDerivedType(typeof(CloseIdleStreams), nameof(CloseIdleStreams))]
@@ -127,6 +129,10 @@ internal abstract record WorkerRequest
     internal sealed record SetCertificates(CertificateReplacements Certificates, FileSnapshot Files) : Command;
 
     internal sealed record SetChallenges(ImmutableArray<Challenge> Challenges) : Command;
+
+    internal sealed record ChangeListedHosts(ImmutableArray<ListedHost> Hosts, ImmutableArray<string> Removed) : Command;
+
+    internal sealed record RetainListedHosts(ImmutableArray<string> Names) : Command;
 
     /// <summary>Carries the log file, if there is one. Without a file or syslog, the log is off.</summary>
     internal sealed record ConfigureLog(int Sample, SyslogHeader? Syslog, AddressMask? Mask = null) : Command;

@@ -1,4 +1,5 @@
 using System.Text;
+using HaActors.Net.Certificates;
 using HaActors.Net.Model;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Core;
@@ -10,7 +11,7 @@ using HaActors.Proxy.Rules;
 namespace HaActors.Proxy.Stages;
 
 /// <summary>Selects the site and path of a request, and with them its backend. No rule can select another one afterwards.</summary>
-internal sealed class SiteStage(EventLoop loop) : RequestStage("site")
+internal sealed class SiteStage(EventLoop loop, ListedHosts listed) : RequestStage("site")
 {
     private readonly CorsResponder _cors = new();
 
@@ -83,7 +84,7 @@ internal sealed class SiteStage(EventLoop loop) : RequestStage("site")
     /// <summary>Behind a trusted proxy, the client's scheme can differ from that of the connection.</summary>
     private LoopSite? FindSite(RequestContext request, SiteTable sites)
     {
-        var site = sites.Find(request.Head, request.Bytes);
+        var site = sites.Find(request.Head, request.Bytes, listed);
         if (request.Client.Visitor is not { } visitor)
             return site;
         if (!visitor.UsesTls)
@@ -96,6 +97,6 @@ internal sealed class SiteStage(EventLoop loop) : RequestStage("site")
         }
 
         request.MoveTo(secure);
-        return secureSites.Find(request.Head, request.Bytes);
+        return secureSites.Find(request.Head, request.Bytes, listed);
     }
 }

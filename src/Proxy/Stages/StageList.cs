@@ -31,7 +31,7 @@ internal static class StageList
             // Before limits and rules, so that no redirect or login blocks the CA or a monitor.
             new AcmeChallengeStage(certificates),
             new MonitorStage(),
-            new SiteStage(loop),
+            new SiteStage(loop, certificates.Listed),
             new LimitStage(),
             new ClientCertificateStage(),
             frontendRules,

@@ -23,16 +23,18 @@ internal sealed class CertificateContext : IHandshakeHandler
     private GCHandle _self;
 
     /// <param name="frontend">The frontend's name, for error messages.</param>
+    /// <param name="handler">An instance with the same settings that handles the callbacks, so that this one may be freed early.</param>
     /// <exception cref="ListenException">A certificate or an algorithm cannot be used.</exception>
     public CertificateContext(
-        string frontend, ImmutableArray<TlsCertificate> certificates, TlsBindSettings settings, TicketKeyRing keys, LiveCertificates live)
+        string frontend, ImmutableArray<TlsCertificate> certificates, TlsBindSettings settings, TicketKeyRing keys, LiveCertificates live,
+        CertificateContext? handler = null)
     {
         _ticketKeys = keys;
         _live = live;
         _protocols = [.. settings.Protocols.SelectMany(protocol => Encoding.ASCII.GetBytes(protocol).Prepend((byte)protocol.Length))];
         _self = GCHandle.Alloc(this, GCHandleType.Weak);
         Handle = OpenSsl.NewContext(server: true);
-        HandshakeCallbacks.Install(Handle, GCHandle.ToIntPtr(_self));
+        HandshakeCallbacks.Install(Handle, GCHandle.ToIntPtr((handler ?? this)._self));
         if (settings.ServesQuic)
             QuicTls.Install(Handle);
         OpenSsl.SetOptions(Handle, OpenSsl.NoRenegotiation | OpenSsl.TolerateTruncation);

@@ -27,6 +27,7 @@ internal sealed class TlsTerminator : ITlsContext, IClientHelloHandler
     // The other contexts, by the content of their certificates.
     private readonly Dictionary<string, Lazy<CertificateContext>> _contexts = [];
     private readonly ServerNameMap<Lazy<CertificateContext>> _contextByName = new(wildcardsSpanLabels: false);
+    private readonly ListedContexts _listed;
 
     // The client authentication policies. The first one applies to server names that have no policy of their own.
     private readonly ClientAuthPolicy[] _policies;
@@ -67,7 +68,9 @@ internal sealed class TlsTerminator : ITlsContext, IClientHelloHandler
         }
 
         var selection = new CertificateSelection(_certificates, settings.OwnCertificates);
-        var reusable = previous is not null && CertificateContext.AreCompatible(previous._settings, settings) ? previous._contexts : [];
+        var compatible = previous is not null && CertificateContext.AreCompatible(previous._settings, settings) ? previous : null;
+        var reusable = compatible?._contexts ?? [];
+        _listed = compatible?._listed ?? new ListedContexts(frontend, settings, ticketKeys, live);
         var firstKey = KeyOf(selection.Default);
         _first = new CertificateContext(frontend, selection.Default, settings, ticketKeys, live);
         HandshakeCallbacks.InstallFirst(_first.Handle, GCHandle.ToIntPtr(_self), settings.UsesTickets);
@@ -113,7 +116,7 @@ internal sealed class TlsTerminator : ITlsContext, IClientHelloHandler
 
     /// <summary>The context for a server name; null if no certificate has the name.</summary>
     public CertificateContext? FindContext(ReadOnlySpan<byte> serverName) =>
-        !serverName.IsEmpty && _contextByName.TryFind(serverName, out var context) ? context.Value : null;
+        !serverName.IsEmpty && _contextByName.TryFind(serverName, out var context) ? context.Value : _listed.Find(serverName);
 
     /// <param name="serverName">Empty if there is none.</param>
     public ClientAuthPolicy PolicyFor(ReadOnlySpan<byte> serverName) => _policies[PolicyIndex(serverName)];
@@ -129,7 +132,7 @@ internal sealed class TlsTerminator : ITlsContext, IClientHelloHandler
         && (_settings.Minimum <= former.Minimum || client.TlsProtocol.SequenceEqual("TLSv1.3"u8))
         && _settings.Algorithms == former.Algorithms
         && former.Protocols.All(_settings.Protocols.Contains)
-        && (!_settings.StrictSni || _contextByName.TryFind(client.TlsServerName, out _))
+        && (!_settings.StrictSni || _contextByName.TryFind(client.TlsServerName, out _) || _listed.Contains(client.TlsServerName))
         && PolicyFor(client.TlsServerName).Admits(client.Tls, established);
 
     // Static, so that a context that is passed on does not keep this object alive.
@@ -155,10 +158,12 @@ internal sealed class TlsTerminator : ITlsContext, IClientHelloHandler
             return 0;
         var name = OpenSsl.ClientHelloName(connection);
         var context = FindContext(name);
-        if (context is null && _settings.StrictSni)
+        if (context is null && _settings.StrictSni && !_listed.Contains(name))
             return UnrecognizedName;
         if (context is not null && context != _first && !OpenSsl.TryUseContext(connection, context.Handle))
             return InternalError;
+        // Nothing else refers to the context of a listed name whose certificate has just been replaced.
+        GC.KeepAlive(context);
         // Answers an ACME TLS-ALPN-01 challenge. The name's client authentication still applies, so a challenge cannot bypass it.
         if (_live.Challenges is { } challenges && OpenSsl.ClientHelloProtocols(connection).SequenceEqual(ChallengeResponses.Protocols)
             && challenges.FindTls(name) is var (certificate, key) && !OpenSsl.TryReplaceCertificate(connection, certificate, key))

@@ -166,6 +166,12 @@ internal sealed class RequestHandler : IDisposable
             case SetChallenges { Challenges: var challenges }:
                 _plane.Certificates.Challenges = challenges.IsEmpty ? null : new ChallengeResponses(challenges);
                 break;
+            case ChangeListedHosts change:
+                _plane.Certificates.Listed.Change(change.Hosts, change.Removed);
+                break;
+            case RetainListedHosts retain:
+                _plane.Certificates.Listed.Retain(retain.Names);
+                break;
             case ConfigureLog log:
                 _log.Configure(CreateSink(log, descriptors), log.Sample, log.Mask);
                 break;

@@ -42,6 +42,38 @@ public sealed class AcmeActorTests : ActorTest
     }
 
     [Fact]
+    public void Entries_of_listed_names_count_for_peers_that_know_them_and_not_for_release_0_13()
+    {
+        var actor = Join(Snapshots.Of(2));
+        var before = Table.Digest with { Id = "h2/1" };
+        Deliver(actor, new ListedAcmeEntry(new AcmeRenewal("listed-1", 0, []) { Stamp = 1, Author = "h2" }));
+
+        Deliver(actor, before);
+        Assert.Single(Table.ListedEntries);
+        Assert.False(Table.Peers.AreInSyncWith(Table.Digest));
+
+        Deliver(actor, before with { ListedHash = null, Stamp = before.Stamp + 1 });
+        Assert.True(Table.Peers.AreInSyncWith(Table.Digest));
+        Assert.False(Table.Peers.Digests["h2"]!.CanOrder("listed-1"));
+    }
+
+    [Fact]
+    public void Nodes_agree_on_listed_names_after_their_old_entries_are_removed()
+    {
+        var (now, peers) = (Services.Time.GetUtcNow(), new AcmePeers([], TimeSpan.Zero, 0));
+        var recent = new AcmeRenewal("listed-1", 0, []) { Stamp = now.ToUnixTimeMilliseconds() };
+        var other = new AcmeTable(Services.Time) { Peers = peers };
+        other.Merge([Account, recent]);
+        Table.Peers = peers;
+        Table.Merge([Account, recent with { Stamp = 1 }, new AcmeCertificate("listed-1", new("", ""), default, now.AddDays(-10)), recent]);
+        Assert.False(Table.Digest.HasEntriesOf(other.Digest));
+
+        Table.RemoveUnused();
+
+        Assert.True(Table.Digest.HasEntriesOf(other.Digest));
+    }
+
+    [Fact]
     public void Digest_that_a_peer_sent_before_its_restart_is_ignored()
     {
         var actor = Join(Snapshots.Of(2));

@@ -41,6 +41,8 @@ internal sealed record KeyGuide(string Page, string Example)
         ["aliases"] = Site("web/sites.md#add-a-site", To, "aliases = [\"example.com\"]"),
         ["routes"] = Site(
             "web/route-requests.md#route-by-cookie-or-query", To, "routes.beta { if = \"{ cookie(beta) yes }\", to = \"10.0.0.31:8080\" }"),
+        ["listed-names"] = Site("web/customer-domains.md", To, "listed-names = []"),
+        ["listed-addresses"] = Site("web/customer-domains.md#states", To, "listed-names = []", "listed-addresses = [\"203.0.113.7\"]"),
         ["paths"] = Site("web/sites.md#how-paths-match", To, "paths.\"/api\" { to = \"10.0.0.31:8080\", strip-prefix = on }"),
         ["backend-name"] = Site("web/sites.md#combine-sites-with-frontends", To, "backend-name = app"),
         ["frontend-name"] = Site("web/sites.md#combine-sites-with-frontends", To, "frontend-name = www"),

@@ -85,6 +85,25 @@ public sealed class ContextReuseTests : IDisposable
         Assert.Contains("Reused", site.Get($"-servername b.test -alpn http/1.1 -sess_in {session}", "b.test"));
     }
 
+    [Fact]
+    public void Listed_name_has_a_context_only_on_its_frontend_and_keeps_it_until_its_certificate_changes()
+    {
+        var settings = Settings("a.test", "b.test");
+        var before = Create(settings);
+        var configured = before.FindContext("b.test"u8);
+        ListedHost[] hosts = [.. "b c d".Split(' ').Select(x => new ListedHost($"{x}.test", "site", "www", Issue($"{x}.test")))];
+        _live.Listed.Change([hosts[0], hosts[1], hosts[2] with { Frontend = "other" }], []);
+        var listed = before.FindContext("C.test."u8);
+
+        Assert.NotNull(listed);
+        Assert.Same(listed, Create(settings, before).FindContext("c.test"u8));
+        Assert.Same(configured, before.FindContext("b.test"u8));
+        Assert.Null(before.FindContext("d.test"u8));
+
+        _live.Listed.Change([hosts[1] with { Certificate = Issue("c.test") }], []);
+        Assert.NotSame(listed, before.FindContext("c.test"u8));
+    }
+
     private TlsTerminator Create(TlsBindSettings settings, TlsTerminator? previous = null) => new("www", settings, _keys, _live, previous);
 
     private TlsBindSettings Settings(params string[] names) => TlsTestSite.Settings([.. names.Select(Issue)]);

@@ -141,6 +141,7 @@ internal static class Palettes
 
         .. CachePalette.Commands,
         .. ListPalette.Commands,
+        .. NamePalette.Commands,
 
         new("config", "show", PbmLevel.Operator, "Shows the values that are set explicitly in this node's configuration.",
             [Output],

@@ -30,6 +30,12 @@ internal sealed class ScopeCheck
     public string? CheckBackend(string text) =>
         AreOwn(_map.SelectBackends(text)) ? null : Refuse($"{text} is not one of its sites, services or their backends");
 
+    /// <summary>For the name or an alias of a site.</summary>
+    public string? CheckSite(string text) =>
+        _console.Settings.Sites.Any(site => site.Hosts.Contains(text.ToLowerInvariant()) && _own.Contains(site.Id))
+            ? null
+            : Refuse($"{text} is not one of its sites");
+
     /// <summary>For a filter, which selects everything if it is empty.</summary>
     public string? CheckFilter(string text) => text.Length == 0 || AreOwn(_map.SelectUsedBackends(text)) ? null : CheckBackend(text);
 
@@ -64,7 +70,7 @@ internal sealed class ScopeCheck
             return CheckBackend(backend);
         var host = CacheConsole.FindHost(url + prefix + site);
         var owner = _console.Settings.Sites.FirstOrDefault(each => each.Hosts.Contains(host))
-            ?? new SiteIndex(_console.Settings.Sites).Find(host);
+            ?? _console.FindListingSite(host) ?? new SiteIndex(_console.Settings.Sites).Find(host);
 
         // A wildcard also covers the names below it, which can be sites of their own.
         var names = owner?.Hosts.Contains(host) == true ? owner.Hosts : [host];

@@ -12,6 +12,9 @@ public sealed record AcmeSettings(ImmutableArray<string> Names, RequestUrl Direc
 {
     public const string Http01 = "http-01", TlsAlpn01 = "tls-alpn-01", Dns01 = "dns-01";
 
+    /// <summary>Begins the <see cref="Id"/> of a listed name's certificate.</summary>
+    public const string ListedPrefix = "listed-";
+
     // Not a field, which "with" would copy.
     private static readonly ConditionalWeakTable<AcmeSettings, string> Ids = [];
 
@@ -25,6 +28,9 @@ public sealed record AcmeSettings(ImmutableArray<string> Names, RequestUrl Direc
     public string TrustedRoots { get; init; } = "";
 
     public bool UsesRsa { get; init; }
+
+    /// <summary>True if the certificate is for one of a site's listed names, which are not part of the configuration.</summary>
+    public bool IsListed { get; init; }
 
     /// <summary>True if new orders are paced to stay within the published limits of Let's Encrypt.</summary>
     public bool HasRateLimits { get; init; }
@@ -59,9 +65,8 @@ public sealed record AcmeSettings(ImmutableArray<string> Names, RequestUrl Direc
     public string User { get; init; } = "";
 
     /// <summary>Identifies the certificate on all nodes and in their state files. Frontends with the same id share a certificate.</summary>
-    public string Id =>
-        Ids.GetValue(
-            this, each => Hash([each.Directory.Text, each.UsesRsa ? "rsa" : "ecdsa", .. each.Names.Order(StringComparer.Ordinal)]));
+    public string Id => Ids.GetValue(this, each => (each.IsListed ? ListedPrefix : "")
+        + Hash([each.Directory.Text, each.UsesRsa ? "rsa" : "ecdsa", .. each.Names.Order(StringComparer.Ordinal)]));
 
     /// <summary>Identifies the ACME account on all nodes and in their state files.</summary>
     public string AccountId => Hash([Directory.Text, Email, EabKeyId]);

@@ -116,6 +116,11 @@ internal sealed class AdminNode : IAsyncDisposable
             Receive<AdminMessages.MoveVip>(_ => Sender.Tell(new AdminMessages.ChangeResult(false, "no such VIP")));
             Receive<DiagnosisMessages.GetFailures>(_ => Sender.Tell(new DiagnosisMessages.FailureGroups([Fail("db"), Fail("other")])));
             Receive<CacheMessages.Purge>(_ => Sender.Tell(new AdminMessages.ChangeResult(true, "purged")));
+            Receive<NameMessages.ChangeNames>(command =>
+            {
+                commands.Enqueue(command);
+                Sender.Tell(new AdminMessages.ChangeResult(true, command.Reply));
+            });
             Receive<IIntentQuery>(command =>
             {
                 commands.Enqueue(command);

@@ -32,7 +32,7 @@ public sealed class LimitedTokenTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _node.DisposeAsync();
 
     [Fact]
-    public async Task Token_reads_the_state_and_has_only_the_commands_for_servers_the_cache_and_errors()
+    public async Task Token_reads_the_state_and_has_only_the_commands_for_servers_names_the_cache_and_errors()
     {
         List<string> permitted = [];
         foreach (var operation in HaActors.Host.Admin.Management.Palettes.All.Select(command => new ApiOperation(command)))
@@ -45,8 +45,8 @@ public sealed class LimitedTokenTests : IAsyncLifetime
         }
 
         Assert.Equal(
-            "cache purge, lb add-server, lb errors, lb remove-server, lb set-address, lb set-server, server canary, server drain, "
-            + "server undrain",
+            "cache purge, lb add-server, lb errors, lb remove-server, lb set-address, lb set-server, name add, name remove, name show, "
+            + "server canary, server drain, server undrain",
             string.Join(", ", permitted.Order(StringComparer.Ordinal)));
     }
 
