@@ -15,7 +15,13 @@ internal static partial class AcmeReader
     // Let's Encrypt's limit.
     private const int MaxNames = 100;
 
-    private static readonly Dictionary<string, bool> IsRsa = new() { ["ecdsa"] = false, ["rsa"] = true };
+    private static readonly Dictionary<string, (bool IsRsa, bool IsLarge)> KeyTypes = new()
+    {
+        ["ecdsa"] = (false, false),
+        ["ecdsa-384"] = (false, true),
+        ["rsa"] = (true, false),
+        ["rsa-3072"] = (true, true),
+    };
 
     /// <summary>Reads <c>acme</c> and the entries of <c>acme-certificates</c>, which take missing keys from it.</summary>
     public static List<AcmeSettings> ReadAll(Section tls)
@@ -40,12 +46,15 @@ internal static partial class AcmeReader
         var challenge = section.GetMatchingText("challenge", ChallengeTypePattern(), "must be one of: auto, http-01, tls-alpn-01, dns-01");
         ImmutableArray<string> dnsProgram = [.. NotifyReader.ReadProgram(section, "dns-program")];
         var limits = section.GetMatchingText("ca-limits", LimitsPattern(), "must be one of: auto, letsencrypt, none");
+        var keyType = section.GetChoice("key-type", KeyTypes);
         var automatic = dnsProgram.IsEmpty ? "" : AcmeSettings.Dns01;
         var settings = new AcmeSettings(ReadNames(section, allowsWildcards: !dnsProgram.IsEmpty), section.GetText("directory"))
         {
             Email = section.GetMatchingText("email", EmailOrEmptyPattern(), "must be one email address, in quotes, or empty"),
             TrustedRoots = ReadRootCertificates(section),
-            UsesRsa = section.GetChoice("key-type", IsRsa),
+            UsesRsa = keyType.IsRsa,
+            HasLargeKey = keyType.IsLarge,
+            Profile = section.GetMatchingText("profile", ProfilePattern(), "must be the name of a profile, such as shortlived, or empty"),
             HasRateLimits = limits == "auto" ? LetsEncrypt.IsProduction(section.GetText("directory")) : limits == "letsencrypt",
             Challenge = challenge == "auto" ? automatic : challenge,
             EabKeyId = section.GetText("eab-key-id"),
@@ -128,6 +137,9 @@ internal static partial class AcmeReader
     // The last label starts with a letter, which excludes IPv4 addresses.
     [GeneratedRegex(@"^(\*\.)?([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)*[a-z]([a-z0-9-]{0,61}[a-z0-9])?\z")]
     private static partial Regex DnsNamePattern();
+
+    [GeneratedRegex(@"^[!-~]{0,64}\z")]
+    private static partial Regex ProfilePattern();
 
     [GeneratedRegex(@"^(auto|letsencrypt|none)\z")]
     private static partial Regex LimitsPattern();

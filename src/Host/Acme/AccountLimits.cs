@@ -49,7 +49,7 @@ internal sealed class AccountLimits(AcmeContext context)
     /// The registered domains that a certificate counts against. The CA exempts a set of names that it has issued before, whatever the key.
     /// </summary>
     public IReadOnlyList<string> ListCountedDomains(ConfiguredCertificate wanted, AcmeCertificate? previous) =>
-        (previous ?? context.Table.Find<AcmeCertificate>(wanted.IdWithOtherKeyType)) is null ? wanted.RegisteredDomains : [];
+        previous is null && wanted.VariantIds.All(id => context.Table.Find<AcmeCertificate>(id) is null) ? wanted.RegisteredDomains : [];
 
     public void CountNewOrder(ConfiguredCertificate wanted) => Spend(wanted, NewOrders, LetsEncrypt.OrdersPerAccount);
 

@@ -108,6 +108,8 @@ internal sealed partial class AccountScheduler(AcmeContext context, Action? onAt
 
     private void Record(DueOrder order, OrderResult result, Pass pass)
     {
+        // Before the certificate is stored, because its names then count as issued before.
+        var domains = result.Issued is null ? [] : _limits.ListCountedDomains(order.Wanted, order.Current);
         if (result.Issued is not null)
             context.Store(result.Issued);
         else if (context.Table.IsCurrent(result.Renewal))
@@ -118,7 +120,7 @@ internal sealed partial class AccountScheduler(AcmeContext context, Action? onAt
         if (result.HasCreatedOrder)
             _limits.CountNewOrder(order.Wanted);
         // A domain with one certificate is far from its limit, and needs no record.
-        foreach (var domain in result.Issued is null ? [] : _limits.ListCountedDomains(order.Wanted, order.Current))
+        foreach (var domain in domains)
         {
             var isShared = order.Wanted.Settings.IsListed
                 ? order.Wanted.IsInLargeDomain

@@ -59,6 +59,8 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
         var directory = await GetDirectoryAsync();
         var identifiers = settings.GetNamesToOrder().Select(name => new JsonObject { ["type"] = "dns", ["value"] = name });
         var request = new JsonObject { ["identifiers"] = new JsonArray([.. identifiers]) };
+        if (settings.Profile.Length > 0)
+            request["profile"] = RequireProfile(directory);
         if (directory.RenewalInfo is not null && replaced is not null && RenewalIdOf(replaced) is { } id)
             request["replaces"] = id;
         try
@@ -101,6 +103,16 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
     }
 
     public void Dispose() => _http.Dispose();
+
+    // A CA without profiles would ignore the field, and issue another kind of certificate.
+    private string RequireProfile(AcmeResources.DirectoryUrls directory)
+    {
+        var offered = directory.Meta?.Profiles ?? [];
+        var names = string.Join(", ", offered.Keys.DefaultIfEmpty("none"));
+        return offered.ContainsKey(settings.Profile)
+            ? settings.Profile
+            : throw new AcmeException($"the CA does not offer the profile {settings.Profile}; it offers {names}");
+    }
 
     private async Task<AcmeResponse> RetryAsync(Func<Task<AcmeResponse>> send)
     {

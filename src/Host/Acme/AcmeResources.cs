@@ -7,7 +7,11 @@ namespace HaActors.Host.Acme;
 /// <summary>The objects that a CA returns (RFC 8555 section 7.1, RFC 9773 section 4.2), with the members that this client uses.</summary>
 internal static class AcmeResources
 {
-    internal sealed record DirectoryUrls(string NewNonce, string NewAccount, string NewOrder, string? RenewalInfo = null);
+    internal sealed record DirectoryUrls(
+        string NewNonce, string NewAccount, string NewOrder, string? RenewalInfo = null, DirectoryMeta? Meta = null);
+
+    /// <param name="Profiles">The description of each profile, by its name.</param>
+    internal sealed record DirectoryMeta(Dictionary<string, JsonElement>? Profiles = null);
 
     internal sealed record Account(string Status);
 

@@ -76,7 +76,8 @@ internal sealed partial class OrderAttempt(
         {
             var created = await client.CreateOrderAsync(Account, _current);
             _hasCreatedOrder = true;
-            await CommitAsync(_renewal with { Key = CertificateFactory.GenerateKeyPem(settings.UsesRsa), OrderUrl = created });
+            var key = CertificateFactory.GenerateKeyPem(settings.UsesRsa, settings.HasLargeKey);
+            await CommitAsync(_renewal with { Key = key, OrderUrl = created });
         }
 
         var order = await ReadAsync<AcmeResources.Order>(_renewal.OrderUrl!);

@@ -61,10 +61,11 @@ public static class CertificateFactory
         return Placeholder.Value with { ChainFile = label, KeyFile = label, Names = acme.Names, Acme = acme, NotAfter = DateTime.MaxValue };
     }
 
-    /// <summary>A new RSA 2048 or ECDSA P-256 key, as PEM.</summary>
-    public static string GenerateKeyPem(bool isRsa)
+    /// <summary>A new key as PEM: RSA 2048 or ECDSA P-256, or if it is large, RSA 3072 or P-384.</summary>
+    public static string GenerateKeyPem(bool isRsa, bool isLarge = false)
     {
-        using AsymmetricAlgorithm key = isRsa ? RSA.Create(2048) : ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var (bits, curve) = isLarge ? (3072, ECCurve.NamedCurves.nistP384) : (2048, ECCurve.NamedCurves.nistP256);
+        using AsymmetricAlgorithm key = isRsa ? RSA.Create(bits) : ECDsa.Create(curve);
         return key.ExportPkcs8PrivateKeyPem();
     }
 

@@ -14,7 +14,14 @@ public sealed class ConfiguredCertificate(AcmeSettings settings, NodeConfigurati
 
     public string Id { get; } = settings.Id;
 
-    public string IdWithOtherKeyType => field ??= (settings with { UsesRsa = !settings.UsesRsa }).Id;
+    /// <summary>The ids that it has with each key type, with and without its profile.</summary>
+    public IReadOnlyList<string> VariantIds => field ??=
+    [
+        .. from usesRsa in new[] { false, true }
+           from isLarge in new[] { false, true }
+           from profile in new[] { "", settings.Profile }.Distinct()
+           select (settings with { UsesRsa = usesRsa, HasLargeKey = isLarge, Profile = profile }).Id,
+    ];
 
     public string AccountId { get; } = settings.AccountId;
 
@@ -22,7 +29,7 @@ public sealed class ConfiguredCertificate(AcmeSettings settings, NodeConfigurati
 
     public IReadOnlyList<string> RegisteredDomains => field ??= [.. settings.Names.Select(LetsEncrypt.GetRegisteredDomain).Distinct()];
 
-    /// <summary>For a site: a wildcard certificate with the same CA and key type that has all of its names. Otherwise null.</summary>
+    /// <summary>For a site: a wildcard with the same CA, key type and profile that has all of its names. Otherwise null.</summary>
     public ConfiguredCertificate? Wildcard { get; private set; }
 
     /// <summary>For a listed name: true if so many others share its registered domain that the CA's limit matters.</summary>
@@ -67,6 +74,6 @@ public sealed class ConfiguredCertificate(AcmeSettings settings, NodeConfigurati
     internal static string WildcardOf(string name) => $"*.{name[(name.IndexOf('.') + 1)..]}";
 
     private bool IsCoveredBy(ConfiguredCertificate other) =>
-        other.Settings.Directory == settings.Directory && other.Settings.UsesRsa == settings.UsesRsa
+        other.Settings.Directory == settings.Directory && other.Settings.Variant == settings.Variant
         && settings.Names.All(name => other.Settings.Names.Contains(name) || other.Settings.Names.Contains(WildcardOf(name)));
 }

@@ -43,11 +43,11 @@ internal sealed class AcmeIdentityConverter : TextFormConverter<AcmeSettings>
     protected override AcmeSettings Parse(string text)
     {
         var parts = text.Split('\n');
-        return new AcmeSettings([.. parts[2..]], parts[0]) { UsesRsa = parts[1] == "rsa" };
+        return new AcmeSettings([.. parts[4..]], parts[0]) { UsesRsa = parts[1] != "", HasLargeKey = parts[2] != "", Profile = parts[3] };
     }
 
-    protected override string Format(AcmeSettings value) =>
-        string.Join('\n', [value.Directory.Text, value.UsesRsa ? "rsa" : "", .. value.Names]);
+    protected override string Format(AcmeSettings value) => string.Join(
+        '\n', [value.Directory.Text, value.UsesRsa ? "rsa" : "", value.HasLargeKey ? "large" : "", value.Profile, .. value.Names]);
 }
 
 /// <summary>Truncates texts, so that they fit into the log and into the messages to other nodes.</summary>

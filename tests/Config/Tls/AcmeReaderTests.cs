@@ -49,6 +49,8 @@ public sealed class AcmeReaderTests
     {
         Assert.Equal(IdOf("names = [a.test, b.test]"), IdOf("names = [B.test, a.test]"));
         Assert.NotEqual(IdOf("names = a.test"), IdOf("names = a.test, key-type = rsa"));
+        Assert.NotEqual(IdOf("names = a.test"), IdOf("names = a.test, key-type = ecdsa-384"));
+        Assert.NotEqual(IdOf("names = a.test"), IdOf("names = a.test, profile = shortlived"));
 
         static string IdOf(string keys) => TestConfig.ReadValid(Text(keys)).Services.Frontends[0].Tls!.Acme.Single().Id;
     }

@@ -26,6 +26,8 @@ internal sealed class FakeCa(TimeProvider time) : HttpMessageHandler
 
     public (DateTimeOffset Start, DateTimeOffset End)? Window { get; set; }
 
+    public string[] Profiles { get; set; } = [];
+
     public bool FailsValidation { get; set; }
 
     public string[] ChallengeTypes { get; set; } = ["http-01", "tls-alpn-01", "dns-01"];
@@ -58,7 +60,8 @@ internal sealed class FakeCa(TimeProvider time) : HttpMessageHandler
         {
             case "directory":
                 var renewalInfo = Window is null ? null : $"{Url}/ari";
-                return new { newNonce = $"{Url}/nonce", newAccount = $"{Url}/account", newOrder = $"{Url}/order", renewalInfo };
+                var meta = Profiles.Length == 0 ? null : new { profiles = Profiles.ToDictionary(name => name, _ => "A profile.") };
+                return new { newNonce = $"{Url}/nonce", newAccount = $"{Url}/account", newOrder = $"{Url}/order", renewalInfo, meta };
             case "ari":
                 return new { suggestedWindow = new { Window!.Value.Start, Window.Value.End } };
             case "authz":

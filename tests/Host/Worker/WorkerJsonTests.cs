@@ -73,6 +73,8 @@ public sealed class WorkerJsonTests
         var acme = new AcmeSettings(["b.example", "a.example"], "https://ca.example/directory")
         {
             UsesRsa = true,
+            HasLargeKey = true,
+            Profile = "shortlived",
             EabSecret = new Password("secret-of-the-ca"),
             DnsProgram = ["/bin/hook", "secret-of-the-dns"],
         };

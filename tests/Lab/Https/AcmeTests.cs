@@ -26,7 +26,7 @@ public sealed class AcmeTests
         using var node = Start(ca, $$"""
             ha.frontend-defaults.tls.acme { eab-key-id = {{Pebble.EabKeyId}}, eab-secret = "{{ca.EabSecret}}" }
             ha.backends.app.servers.s1.address = "{{Address}}:8081"
-            ha.frontends.www { bind = "*:443", backend = app, tls.acme.names = [www.test] }
+            ha.frontends.www { bind = "*:443", backend = app, tls.acme { names = [www.test], key-type = ecdsa-384 } }
             ha.frontends.mail {
               bind = "*:993", backend = app
               tls.acme {

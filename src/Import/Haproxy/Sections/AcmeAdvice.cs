@@ -57,7 +57,11 @@ internal static class AcmeAdvice
         if (acme?.FindLast("contact") is { } contact)
             yield return $"email = {new HoconItem(contact[1].Replace("mailto:", ""), null)}";
         if (acme?.FindLast("keytype")?[1].ToUpperInvariant() == "RSA")
-            yield return "key-type = rsa";
+            yield return int.TryParse(acme.FindLast("bits")?[1], out var bits) && bits >= 3072 ? "key-type = rsa-3072" : "key-type = rsa";
+        else if (acme?.FindLast("curves")?[1] is "P-384" or "secp384r1")
+            yield return "key-type = ecdsa-384";
+        if (acme?.FindLast("profile") is { } profile)
+            yield return $"profile = {new HoconItem(profile[1], null)}";
         if (acme?.FindLast("challenge")?[1].StartsWith("dns", StringComparison.OrdinalIgnoreCase) == true)
             yield return "dns-program = [\"/PATH/OF/A/PROGRAM\"]";
     }

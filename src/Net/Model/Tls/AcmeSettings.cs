@@ -29,6 +29,12 @@ public sealed record AcmeSettings(ImmutableArray<string> Names, RequestUrl Direc
 
     public bool UsesRsa { get; init; }
 
+    /// <summary>True for P-384 or RSA 3072, instead of P-256 or RSA 2048.</summary>
+    public bool HasLargeKey { get; init; }
+
+    /// <summary>The CA's certificate profile (draft-ietf-acme-profiles); empty for its default.</summary>
+    public string Profile { get; init; } = "";
+
     /// <summary>True if the certificate is for one of a site's listed names, which are not part of the configuration.</summary>
     public bool IsListed { get; init; }
 
@@ -66,7 +72,10 @@ public sealed record AcmeSettings(ImmutableArray<string> Names, RequestUrl Direc
 
     /// <summary>Identifies the certificate on all nodes and in their state files. Frontends with the same id share a certificate.</summary>
     public string Id => Ids.GetValue(this, each => (each.IsListed ? ListedPrefix : "")
-        + Hash([each.Directory.Text, each.UsesRsa ? "rsa" : "ecdsa", .. each.Names.Order(StringComparer.Ordinal)]));
+        + Hash([each.Directory.Text, each.Variant, .. each.Names.Order(StringComparer.Ordinal)]));
+
+    /// <summary>Distinguishes the certificates that a CA issues for the same names.</summary>
+    public string Variant => (UsesRsa ? "rsa" : "ecdsa") + (HasLargeKey ? "+" : "") + (Profile.Length > 0 ? $" {Profile}" : "");
 
     /// <summary>Identifies the ACME account on all nodes and in their state files.</summary>
     public string AccountId => Hash([Directory.Text, Email, EabKeyId]);
