@@ -56,10 +56,12 @@ internal static class ConfigSchema
     public static readonly EntryKind AlertTargets =
         new("targets", "ha.alerts") { DefiningKeys = ["mail", "webhook", "ntfy", "pagerduty", "program"] };
 
+    public static readonly EntryKind ProxyGroups = new("proxy-groups", "ha.clients") { DefiningKeys = ["trusted-proxies"] };
+
     public static readonly EntryKind[] Entries =
     [
         Vips, Tracks, Providers, Sites, Paths, Routes, Services, Frontends, Limits, AcmeCertificates, ClientAuth, Backends, Servers,
-        UserLists, Lists, ApiTokens, AlertTargets,
+        UserLists, Lists, ApiTokens, AlertTargets, ProxyGroups,
     ];
 
     /// <summary>The blocks that describe one machine. They are local, and never part of a revision.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using HaActors.Config.Syntax;
+using HaActors.Config.Values;
 using HaActors.Net.Files;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Limits;
@@ -22,13 +23,16 @@ internal static class NetworkListReader
 
     public static ClientLists Read(Section section)
     {
+        var entries = section.GetEntries(ConfigSchema.ProxyGroups).OrderBy(entry => entry.Key, StringComparer.Ordinal);
+        ImmutableArray<ProxyGroup> groups = [.. entries.Select(entry => ReadGroup(new Section(section.Reading, entry.Value)))];
         var (allowed, banned, trusted) = (ReadList(section, "allowed"), ReadList(section, "banned"), ReadList(section, "trusted-proxies"));
         var lists = new ClientLists(allowed.Join(), banned.Join())
         {
-            TrustedProxies = trusted.Join(),
+            TrustedProxies = trusted.Join().AddRange(groups.SelectMany(group => group.Networks)),
+            ProxyGroups = groups,
             AllowedDownloads = allowed.Downloads,
             BannedDownloads = banned.Downloads,
-            TrustedDownloads = trusted.Downloads,
+            TrustedDownloads = trusted.Downloads.AddRange(groups.SelectMany(group => group.Downloads)),
         };
         section.RejectUnknownKeys();
         return lists;
@@ -61,6 +65,21 @@ internal static class NetworkListReader
         var text = line.Split(['#', ';'], 2)[0].Trim();
         network = Networks.ParseListEntry(text);
         return network is not null || text.Length == 0;
+    }
+
+    private static ProxyGroup ReadGroup(Section section)
+    {
+        var header = section.GetScalar("header");
+        if (header is { Text: var name }
+            && (!HttpNames.IsToken(name) || HttpNames.IsFramingHeader(name) || name.ToLowerInvariant() is "host" or "forwarded"))
+        {
+            section.Reading.Fail(header, "must be the name of a header that holds only the client's address, such as CF-Connecting-IP");
+        }
+
+        var sendsScheme = section.Find("forwarded-proto") is null || section.GetBool("forwarded-proto");
+        var proxies = ReadList(section, "trusted-proxies");
+        section.RejectUnknownKeys();
+        return new ProxyGroup(proxies.Join(), header?.Text ?? "", sendsScheme) { Downloads = proxies.Downloads };
     }
 
     private static NetworkList ReadList(Section section, string key)

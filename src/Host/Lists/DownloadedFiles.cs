@@ -89,6 +89,7 @@ internal sealed class DownloadedFiles
             {
                 Allowed = Add(clients.Allowed, clients.AllowedDownloads),
                 TrustedProxies = Add(clients.TrustedProxies, clients.TrustedDownloads),
+                ProxyGroups = [.. clients.ProxyGroups.Select(each => each with { Networks = Add(each.Networks, each.Downloads) })],
                 BannedCopies = [.. banned],
             },
         };

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Import.Haproxy.Rules;
 using HaActors.Import.Haproxy.Sections;
 using HaActors.Import.Haproxy.Syntax;
 
@@ -26,6 +27,7 @@ internal static class HaproxyImport
             global.Read(section, sections);
         global.Stores.Read(sections);
         var served = BackendsByPort.Expand(StatsImport.Import(sections, ha, global, warnings), warnings);
+        served = TrustedProxyImport.Apply(served, ha, warnings);
         var file = new HaproxyFile(served, ha, global, warnings) { Machine = options?.Machine ?? new() };
         new ProxyChains(served, file).WriteFrontends(ha);
 

@@ -82,6 +82,18 @@ public sealed record ClientLists(ImmutableArray<IPNetwork> Allowed, ImmutableArr
     public ImmutableArray<ListUse> BannedDownloads { get; init; } = [];
 
     public ImmutableArray<BannedCopy> BannedCopies { get; init; } = [];
+
+    /// <summary>Those of the <see cref="TrustedProxies"/> that use another header. The first group that lists a proxy applies.</summary>
+    public ImmutableArray<ProxyGroup> ProxyGroups { get; init; } = [];
+}
+
+/// <summary>An entry of <c>ha.clients.proxy-groups</c>.</summary>
+/// <param name="Header">Holds the client's address.</param>
+/// <param name="SendsScheme">True if the group's X-Forwarded-Proto counts.</param>
+public sealed record ProxyGroup(ImmutableArray<IPNetwork> Networks, string Header, bool SendsScheme)
+{
+    /// <summary>The node adds their networks to <see cref="Networks"/> for the worker.</summary>
+    public ImmutableArray<ListUse> Downloads { get; init; } = [];
 }
 
 /// <summary>This machine: the <c>ha.node</c> block.</summary>

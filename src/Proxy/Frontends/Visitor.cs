@@ -11,8 +11,13 @@ namespace HaActors.Proxy.Frontends;
 /// <param name="UsesTls">Whether the client's URL has the scheme https.</param>
 internal readonly record struct Visitor(SocketName Address, bool UsesTls)
 {
-    /// <summary>True if the proxy has sent X-Forwarded-For.</summary>
+    private static readonly SocketName Unknown = new([0, 0, 0, 0], 0);
+
+    /// <summary>True if the proxy has sent X-Forwarded-For, or belongs to a group.</summary>
     public bool NamesClient { get; init; }
+
+    /// <summary>The header of the group that has named the client, or null.</summary>
+    public ProxyHeader? Header { get; init; }
 
     /// <summary>Returns null unless the connection is from a trusted proxy.</summary>
     /// <param name="isTls">True if the connection uses TLS.</param>
@@ -20,21 +25,49 @@ internal readonly record struct Visitor(SocketName Address, bool UsesTls)
     {
         if (!guard.IsTrustedProxy(peer.AddressBytes))
             return null;
-        if (head.TryGetValue(bytes, "x-forwarded-proto"u8, out var schemes, isLast: true))
+        var header = guard.FindProxyHeader(peer.AddressBytes);
+        if (header is not { SendsScheme: false } && head.TryGetValue(bytes, "x-forwarded-proto"u8, out var schemes, isLast: true))
         {
             var scheme = TakeLast(ref schemes);
             isTls = Ascii.EqualsIgnoreCase(scheme, "https"u8) || Ascii.EqualsIgnoreCase(scheme, "wss"u8);
         }
 
-        var namesClient = head.TryGetValue(bytes, "x-forwarded-for"u8, out _);
-        return new Visitor(FindAddress(guard, peer, head, bytes), isTls) { NamesClient = namesClient };
+        var address = header is null ? FindAddress(guard, peer, head, bytes, out header) : peer;
+        return header is null
+            ? new Visitor(address, isTls) { NamesClient = head.TryGetValue(bytes, "x-forwarded-for"u8, out _) }
+            : new Visitor(ReadAddress(header, head, bytes), isTls) { NamesClient = true, Header = header };
     }
+
+    /// <summary>Keeps the header of each group from the servers, unless that group has sent it. Servers may trust it too.</summary>
+    public static void DropForgedHeaders(ClientGuard guard, ProxyHeader? trusted, RequestHead head, ReadOnlySpan<byte> bytes)
+    {
+        foreach (var header in guard.ProxyHeaders)
+        {
+            if (header.IsList)
+                continue;
+            foreach (ref var field in head.Fields)
+            {
+                var name = bytes.Slice(field.Start, field.NameLength);
+                field.Dropped |= header.Resembles(name) && (trusted is null || !Ascii.EqualsIgnoreCase(name, trusted.Name));
+            }
+        }
+    }
+
+    // The last line counts, because a proxy may add its own after one that the client has sent.
+    private static SocketName ReadAddress(ProxyHeader header, RequestHead head, ReadOnlySpan<byte> bytes) =>
+        head.TryGetValue(bytes, header.Name, out var value, isLast: true)
+        && TryParse(header.IsList ? TakeLast(ref value) : value, out var address)
+            ? address
+            : Unknown;
 
     /// <summary>
     /// Each proxy appends the address that it has seen. Everything before the last address that is not trusted comes from the client.
     /// </summary>
-    private static SocketName FindAddress(ClientGuard guard, SocketName found, RequestHead head, ReadOnlySpan<byte> bytes)
+    /// <param name="header">Set if the list leads to a proxy of a group, which may have passed on the client's own list.</param>
+    private static SocketName FindAddress(
+        ClientGuard guard, SocketName found, RequestHead head, ReadOnlySpan<byte> bytes, out ProxyHeader? header)
     {
+        header = null;
         for (var i = head.Fields.Length - 1; i >= 0; i--)
         {
             if (head.Fields[i].Name != FieldName.XForwardedFor)
@@ -42,9 +75,12 @@ internal readonly record struct Visitor(SocketName Address, bool UsesTls)
             for (var list = head.GetValue(bytes, head.Fields[i]); !list.IsEmpty;)
             {
                 if (!TryParse(TakeLast(ref list), out var address))
-                    return new SocketName([0, 0, 0, 0], 0);
+                    return Unknown;
                 found = address;
                 if (!guard.IsTrustedProxy(found.AddressBytes))
+                    return found;
+                header = guard.FindProxyHeader(found.AddressBytes) is { IsList: false } own ? own : null;
+                if (header is not null)
                     return found;
             }
         }
@@ -63,6 +99,9 @@ internal readonly record struct Visitor(SocketName Address, bool UsesTls)
     // Some load balancers append the client's port.
     private static bool TryParse(ReadOnlySpan<byte> text, out SocketName name)
     {
+        name = Unknown;
+        if (text.Contains((byte)','))
+            return false;
         if (text is [(byte)'[', ..] && text.IndexOf((byte)']') is > 0 and var close)
             text = text[1..close];
         else if (text.Count((byte)':') == 1)

@@ -152,6 +152,7 @@ internal sealed partial class HttpTransaction : IExchangeOwner
         Context.Begin(_session, _session.Frontend, input);
         Request.BeginBody(available);
         Context.EscapeTarget();
+        Visitor.DropForgedHeaders(_session.Frontend.Limits.Guard, _session.Visitor?.Header, Context.Head, Context.Bytes);
         Accounting.Begin(Context.Head, Context.Bytes);
     }
 

@@ -46,6 +46,7 @@ internal static class SampleBlocks
         new(ConfigSchema.UserLists, "ha.userlists.x", "", "users", $"\"ann:{Hash}\"", $"\"bob:{Hash}\""),
         new(ConfigSchema.Lists, "ha.lists.x", "url = \"https://a.test/x\"", "interval", "2h", "3h"),
         new(ConfigSchema.ApiTokens, "ha.admin.http.tokens.x", "secret = abcdefghijklmnopqrstuvwxyz", "level", "user", "admin"),
+        new(ConfigSchema.ProxyGroups, "ha.clients.proxy-groups.x", "trusted-proxies = [192.0.2.1]", "header", "X-A", "X-B"),
         new(ConfigSchema.AlertTargets, "ha.alerts.targets.x", "mail = \"a@b.test\"", "min-level", "warning", "bad"),
     ];
 

@@ -25,6 +25,56 @@ public sealed class TrustedProxyTests : SiteProxyTest
     }
 
     [Theory]
+    [InlineData("127.0.0.1", "CF-Connecting-IP: 192.0.2.1\r\nX-Forwarded-For: 198.51.100.6", "192.0.2.1", "192.0.2.1")]
+    [InlineData("127.0.0.1", "CF-Connecting-IP: 2001:db8::1\r\nCF_Connecting_IP: 198.51.100.6", "2001:db8::1", "2001:db8::1")]
+    [InlineData("127.0.0.1", "CF-Connecting-IP: x\r\nCF-Connecting-IP: 192.0.2.1", "192.0.2.1", "x,192.0.2.1")]
+    [InlineData("127.0.0.1", "CF-Connecting-IP: 198.51.100.6:1, 192.0.2.1", "0.0.0.0", "198.51.100.6:1, 192.0.2.1")]
+    [InlineData("127.0.0.1", "CF-Connecting-IP: unknown", "0.0.0.0", "unknown")]
+    [InlineData("127.0.0.1", "X-Forwarded-For: 198.51.100.6\r\nFastly-Client-IP: 198.51.100.6", "0.0.0.0", "")]
+    [InlineData("203.0.113.1", "CF-Connecting-IP: 198.51.100.6\r\nX-Forwarded-For: 192.0.2.1", "192.0.2.1", "")]
+    [InlineData("203.0.113.1", "CF-Connecting-IP: 198.51.100.6\r\nX-Forwarded-For: 203.0.113.1, 192.0.2.1", "192.0.2.1", "")]
+    [InlineData("203.0.113.1", "CF-Connecting-IP: 192.0.2.1\r\nX-Forwarded-For: 198.51.100.6, 203.0.113.1", "192.0.2.1", "192.0.2.1")]
+    public async Task Header_of_a_group_counts_only_from_that_group(string group, string headers, string client, string forwarded)
+    {
+        Configure("\"a.test\".to = @A", Trust + $$"""
+            ha.clients.proxy-groups {
+              one { trusted-proxies = ["{{group}}"], header = CF-Connecting-IP }
+              two { trusted-proxies = ["203.0.113.2"], header = Fastly-Client-IP }
+            }
+            """);
+
+        await GetAsync("a.test/\u00e4", headers);
+
+        var received = A.Requests.Single().Headers;
+        var ofGroups = received.Where(header => header.Key.Length == "CF-Connecting-IP".Length && header.Key.EndsWith("IP"));
+        Assert.Equal((client, forwarded), (received["X-Real-IP"], string.Concat(ofGroups.Select(header => header.Value))));
+    }
+
+    [Theory]
+    [InlineData("127.0.0.1", "on", "192.0.2.1 https")]
+    [InlineData("127.0.0.1", "off", "192.0.2.1 http")]
+    [InlineData("203.0.113.1", "on", "127.0.0.1 http")]
+    public async Task Group_is_trusted_without_the_common_list(string group, string scheme, string expected)
+    {
+        Configure(
+            "\"a.test\".to = @A",
+            $"ha.clients.proxy-groups.cdn {{ trusted-proxies = {group}, header = X-Forwarded-For, forwarded-proto = {scheme} }}");
+
+        await GetAsync("a.test/", "X-Forwarded-For: 198.51.100.6, 192.0.2.1", "X-Forwarded-Proto: https");
+
+        var received = A.Requests.Single().Headers;
+        Assert.Equal(expected, $"{received["X-Real-IP"]} {received["X-Forwarded-Proto"]}");
+    }
+
+    [Theory]
+    [InlineData("trusted-proxies = 192.0.2.1", "header")]
+    [InlineData("trusted-proxies = 192.0.2.1, header = Forwarded", "header")]
+    [InlineData("header = X-Client", "trusted-proxies")]
+    public void Incomplete_group_is_refused(string keys, string key) => Assert.Equal(
+        $"ha.clients.proxy-groups.cdn.{key}",
+        TestConfig.ReadSingleError(TextOf("\"a.test\".to = @A", $"ha.clients.proxy-groups.cdn {{ {keys} }}")).Path);
+
+    [Theory]
     [InlineData(Trust, "", "/outer/")]
     [InlineData(Trust, "strip-prefix = on", "/outer/app")]
     [InlineData(Trust, "rules = \"add-header X-Forwarded-Prefix /own\"", "/own")]

@@ -43,7 +43,7 @@ public sealed class FollowedAdviceTests
 
     [Fact]
     public Task Ordinary_client_is_served_after_the_advice_for_a_proxy() => CompareAsync(
-        Format("http", $"http-request set-src hdr(x-forwarded-for) if {Office}\nhttp-request deny if {{ src 192.0.2.9 }}", ""));
+        Format("http", $"http-request set-src hdr(x-forwarded-for,1) if {Office}\nhttp-request deny if {{ src 192.0.2.9 }}", ""));
 
     private static string Format(string mode, string frontend, string backend) => $$"""
         defaults

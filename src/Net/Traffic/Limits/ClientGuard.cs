@@ -52,6 +52,20 @@ public sealed class ClientGuard
 
     internal bool IsTrustedProxy(ReadOnlySpan<byte> address) => _lists.TrustedProxies.Contains(address);
 
+    internal ProxyHeader[] ProxyHeaders => _lists.ProxyHeaders;
+
+    /// <summary>Returns the header of a trusted proxy's group, or null if it belongs to none.</summary>
+    internal ProxyHeader? FindProxyHeader(ReadOnlySpan<byte> address)
+    {
+        foreach (var header in ProxyHeaders)
+        {
+            if (header.Senders.Contains(address))
+                return header;
+        }
+
+        return null;
+    }
+
     private string? FindCopy(ReadOnlySpan<byte> address, bool isAbsent)
     {
         foreach (var (copy, networks) in _lists.Copies)
@@ -70,6 +84,8 @@ public sealed class ClientGuard
         public AddressRanges Allowed { get; } = new(source.Allowed.Concat(source.TrustedProxies));
 
         public AddressRanges TrustedProxies { get; } = new(source.TrustedProxies);
+
+        public ProxyHeader[] ProxyHeaders { get; } = [.. source.ProxyGroups.Select(group => new ProxyHeader(group))];
 
         public AddressRanges Banned { get; } = AddressRanges.Of(source.Banned);
 
