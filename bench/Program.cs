@@ -77,6 +77,8 @@ try
             return SoakBench.Parse(programs, options).Run();
         case ["fuzz", .. string[] options]:
             return FuzzBench.Parse(options).Run();
+        case ["geoip"] or ["geoip", "--once"]:
+            return GeoIpBench.Run(programs, isTrial: args.Length > 1);
         case ["patterns"]:
             return PatternBench.Run();
         case ["placement"]:
@@ -130,6 +132,7 @@ try
                   fuzz [NAME...] [--inputs N] [--seed N]
                                                      our parsers under ten million generated inputs each: status 1 after a crash,
                                                      a hang or a leak
+                  geoip [--once]                     CPU time of a country and an AS lookup, vs. nginx's geoip2; status 1 if it is higher
                   patterns                           time and allocation per match of a replace rule, compared with .NET's Regex
                   placement                          evenness, moves and planning time vs. hashing and a ring
                   health [--servers N] [--rounds N] [--seconds N]

@@ -349,6 +349,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         LoginProtection.Check(services, root, reading);
         reading.Warnings.UnionWith(new UnwatchedPorts(services, withSites, root).FindWarnings());
         reading.Warnings.UnionWith(KernelModeWarnings.Find(services, IsOffline));
+        GeoIpValidator.Validate(asWritten, services, reading);
         ApplyReader.Validate(settings, reading);
         HaConfigValidator.Validate(settings, root, reading, interfaces);
         if (reading.Errors.IsEmpty)

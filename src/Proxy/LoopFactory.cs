@@ -45,6 +45,8 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
 
     public DownloadedKeys KeySets { get; init; } = new();
 
+    public GeoIpTables GeoIp { get; } = new();
+
     public FaultQueue Faults { get; init; } = new();
 
     public BrokerClient? Broker { get; init; }
@@ -71,6 +73,7 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
         loop.Layers.Add(new RuleEnvironment(loop.Memory, RouteRules.Source)
         {
             Rates = Limits.Tracked,
+            GeoIp = new GeoIpLookup(GeoIp),
             GetBackend = name => loop.Backends.Get(name),
             IsNodeStopping = () => loop.Frontends.IsNodeStopping,
         });

@@ -44,6 +44,9 @@ public enum FaultKind
     /// <summary>The proxy's worker has failed repeatedly. It may be serving now.</summary>
     UnstableWorker,
 
+    /// <summary>A guard of a backend, or of a frontend before it, lacks its GeoIP file.</summary>
+    GeoIp,
+
     /// <summary>The folder of a backend cannot be read.</summary>
     Folder,
 
@@ -70,7 +73,7 @@ public sealed record ServiceFault(FaultKind Kind, string Node, string Text, Immu
     public bool IsFromMonitor { get; init; }
 
     /// <summary>True if the node cannot serve any request to <see cref="Backend"/>.</summary>
-    public bool DisablesBackend => Kind is FaultKind.Servers or FaultKind.Folder or FaultKind.Login;
+    public bool DisablesBackend => Kind is FaultKind.Servers or FaultKind.GeoIp or FaultKind.Folder or FaultKind.Login;
 
     public string Describe() => $"{(Node.Length > 0 ? Node : string.Join(", ", Vips))} {Text}";
 }

@@ -29,7 +29,7 @@ internal static class ReportedProblems
 
         IEnumerable<string> ListSubjects(Problem[] omitted) => omitted[0].Kind switch
         {
-            ProblemKind.Listen or ProblemKind.Forwarding or ProblemKind.Folder or ProblemKind.Monitor
+            ProblemKind.Listen or ProblemKind.Forwarding or ProblemKind.Folder or ProblemKind.Monitor or ProblemKind.GeoipMissing
                 or ProblemKind.FailedRequests or ProblemKind.OnlyErrors => omitted.Select(each => each.Subject),
             ProblemKind.Certificate or ProblemKind.Acme =>
                 from frontend in frontends

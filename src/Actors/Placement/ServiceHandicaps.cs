@@ -33,7 +33,7 @@ internal static class ServiceHandicaps
     {
         FaultKind.Provider => Fitness.Unroutable,
         FaultKind.FailedClaim => Fitness.Doubtful,
-        FaultKind.Certificate or FaultKind.Revision or FaultKind.UnstableWorker => Fitness.Unhealthy,
+        FaultKind.Certificate or FaultKind.Revision or FaultKind.UnstableWorker or FaultKind.GeoIp => Fitness.Unhealthy,
         _ => Fitness.Good,
     };
 }

@@ -127,6 +127,7 @@ internal sealed class ServiceCheck(NodeConfiguration settings, ClusterSnapshot s
                 ForFrontends(Fault(FaultKind.Certificate, "has an expired certificate"), each => certificates.Affects(problem, each)),
             ProblemKind.Acme when problem.IsBad =>
                 ForFrontends(Fault(FaultKind.Certificate, "has no certificate yet"), each => certificates.Affects(problem, each)),
+            ProblemKind.GeoipMissing => ForBackend(Fault(FaultKind.GeoIp, $"lacks the GeoIP file for {_map.TitleOf(subject)}"), subject),
             ProblemKind.RevisionOutdated =>
                 new(FaultKind.Revision, node, "does not run the cluster's revision", [.. settings.Vips.Select(vip => vip.Name)]),
             _ => null,

@@ -33,6 +33,7 @@ internal static class NetworkListReader
             AllowedDownloads = allowed.Downloads,
             BannedDownloads = banned.Downloads,
             TrustedDownloads = trusted.Downloads.AddRange(groups.SelectMany(group => group.Downloads)),
+            GeoIp = GeoIpReader.Read(section),
         };
         section.RejectUnknownKeys();
         return lists;
@@ -56,7 +57,7 @@ internal static class NetworkListReader
     /// <summary>Reads <c>allow</c> or <c>deny</c>. Returns null if the list is empty, but not if it names an empty file.</summary>
     public static NetworkList? ReadAccessList(Section section, string key) => section.GetList(key).IsEmpty
         ? null
-        : ListScope.Once((section.Reading, section.Find(key)), () => ReadList(section, key));
+        : ListScope.Once((section.Reading, section.Find(key)), () => ReadWithLocations(section, key));
 
     /// <summary>Parses a line of a file. Published lists often name the owner of a network after '#' or ';'.</summary>
     /// <returns>False if the line is invalid. A comment is valid, and has no network.</returns>
@@ -82,12 +83,15 @@ internal static class NetworkListReader
         return new ProxyGroup(proxies.Join(), header?.Text ?? "", sendsScheme) { Downloads = proxies.Downloads };
     }
 
-    private static NetworkList ReadList(Section section, string key)
+    private static NetworkList ReadWithLocations(Section section, string key) =>
+        ReadList(section, key, skipsLocations: true) with { Locations = GeoIpReader.ReadLocations(section, key) };
+
+    private static NetworkList ReadList(Section section, string key, bool skipsLocations = false)
     {
         List<ImmutableArray<IPNetwork>> parts = [];
         List<IPNetwork> written = [];
         List<ListUse> downloads = [];
-        foreach (var entry in section.GetList(key))
+        foreach (var entry in section.GetList(key).Where(each => !skipsLocations || GeoIpReader.KindOf(each.Text) == GeoIpKinds.None))
         {
             if (ListSource.IsDownload(entry.Text))
                 downloads.Add(ReadDownload(section.Reading, entry, blocks: key is "deny" or "banned"));

@@ -1,3 +1,4 @@
+using HaActors.Config.Routing;
 using HaActors.Config.Sites;
 using HaActors.Config.Syntax;
 using HaActors.Net.Model;
@@ -79,11 +80,15 @@ internal static class ServiceEntries
     private static IEnumerable<string> WriteRules(Service service)
     {
         if (!service.Denied.IsEmpty)
-            yield return $"reject if {{ src {Write(service.Denied)} }}";
+            yield return $"reject if {WriteCondition(service.Denied)}";
         if (service.Allowed is { } networks)
-            yield return networks.IsEmpty ? "reject" : $"reject unless {{ src {Write(networks)} }}";
+            yield return networks.IsEmpty ? "reject" : $"reject unless {WriteCondition(networks)}";
+    }
 
-        static string Write(NetworkList list) =>
-            string.Join(' ', list.Downloads.Select(use => $"-f {use.Source}").Concat(list.Join().Select(network => $"{network}")));
+    private static string WriteCondition(NetworkList list)
+    {
+        var sources = string.Join(' ', list.Downloads.Select(use => $"-f {use.Source}").Concat(list.Join().Select(each => $"{each}")));
+        var locations = list.Locations.Select(GeoIpReader.Format);
+        return string.Join(" or ", sources.Length == 0 ? locations : locations.Prepend($"{{ src {sources} }}"));
     }
 }

@@ -91,6 +91,8 @@ internal static class CheckCommand
             failures.Add(missingLibrary);
         if (checksMachine && settings.Services.Vips is [var vip, ..] && !PcapLibrary.IsInstalled)
             failures.Add($"ha.vips.{vip.Name}: {PcapLibrary.Missing}");
+        if (checksMachine)
+            failures.AddRange(GeoIpCheck.FindErrors(settings.Services));
         failures.ForEach(errors.WriteLine);
         return failures.Count > 0 ? ExitStatus.BadConfiguration : ReportSuccess(file, settings, output);
     }

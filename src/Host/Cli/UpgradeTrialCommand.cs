@@ -59,6 +59,7 @@ internal static class UpgradeTrialCommand
         [
             .. TlsValidation.BuildContexts(settings.Services),
             .. Privileges.OfThisProcess().FindMissing(settings),
+            .. GeoIpCheck.FindErrors(settings.Services),
             .. StoredState.FindUnreadableFiles(StateFolder.PathOf(""), settings.Cluster.Name),
             .. FindPendingFiles(loader.StoreOf(settings.Cluster.Name), result),
         ];

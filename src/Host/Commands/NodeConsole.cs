@@ -14,6 +14,7 @@ using HaActors.Host.History;
 using HaActors.Host.ListedNames;
 using HaActors.Host.Lists;
 using HaActors.Host.Peers;
+using HaActors.Net.GeoIp;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Limits;
 using HaActors.Net.Traffic.Stats;
@@ -63,6 +64,9 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 
     /// <inheritdoc cref="Reloader.Loaded"/>
     public ConfigResult Loaded => reloader.Loaded;
+
+    /// <inheritdoc cref="Reloader.FindGeoIpTable"/>
+    public Func<GeoIpKinds, GeoIpTable?> FindGeoIpTable => reloader.FindGeoIpTable;
 
     public AdminSettings Admin => reloader.Current.Admin;
 

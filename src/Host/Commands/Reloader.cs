@@ -10,6 +10,7 @@ using HaActors.Host.Revisions;
 using HaActors.Host.SharedFiles;
 using HaActors.Host.State;
 using HaActors.Net.Certificates;
+using HaActors.Net.GeoIp;
 using HaActors.Net.Mailboxes;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
@@ -112,6 +113,9 @@ internal sealed partial class Reloader
 
     /// <summary>The listed names of sites. Null if nothing applies them.</summary>
     public NameService? ListedNames { get; set; }
+
+    /// <summary>Returns the table that the proxy uses, or null.</summary>
+    public Func<GeoIpKinds, GeoIpTable?> FindGeoIpTable { get; set; } = _ => null;
 
     /// <summary>The renewals of certificates that are in use. Null if nothing renews them.</summary>
     public LiveCertificates? Certificates { private get; set; }

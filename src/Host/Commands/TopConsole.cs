@@ -1,5 +1,8 @@
+using System.Net;
 using HaActors.Actors.Messages;
 using HaActors.Config.Values;
+using HaActors.Net.GeoIp;
+using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 
 namespace HaActors.Host.Commands;
@@ -34,12 +37,24 @@ internal sealed class TopConsole(NodeConsole console)
             var (entries, missing) = await console.Ask<TopMessages.ClusterRanking>(new TopMessages.GetClusterRanking(query));
             var result = subject == TopSubject.Paths
                 ? Rows.ToResult([.. entries.Take(rows).Select(PathRow.From)], format)
-                : Rows.ToResult([.. entries.Take(rows).Select(ClientRow.From)], format);
+                : Rows.ToResult([.. entries.Take(rows).Select(ToClientRow)], format);
             return result with
             {
                 Warning = missing.IsEmpty ? null : $"The requests of these nodes are not included: {string.Join(", ", missing)}.",
             };
         });
+
+    private ClientRow ToClientRow(TopEntry entry)
+    {
+        var counts = entry.Counts;
+        var country = CountryCodes.Format(Locate(entry.Subject, GeoIpKinds.Country));
+        var asn = Locate(entry.Subject, GeoIpKinds.Asn) is > 0 and var number ? $"AS{number}" : "";
+        return new(counts.Requests, counts.Errors, counts.Rejected, counts.AverageMs, counts.MaxMs, entry.Subject, country, asn);
+    }
+
+    /// <param name="client">An address or a network.</param>
+    private uint Locate(string client, GeoIpKinds kind) =>
+        IPAddress.TryParse(client.Split('/')[0], out var address) ? console.FindGeoIpTable(kind)?.Find(address.GetAddressBytes()) ?? 0 : 0;
 
     /// <param name="Site">The site, or the host name of a request that belongs to none.</param>
     internal sealed record PathRow(long Requests, long Errors, long Rejected, long AverageMs, long MaxMs, string Site, string Path)
@@ -51,12 +66,7 @@ internal sealed class TopConsole(NodeConsole console)
         }
     }
 
-    internal sealed record ClientRow(long Requests, long Errors, long Rejected, long AverageMs, long MaxMs, string Client)
-    {
-        public static ClientRow From(TopEntry entry)
-        {
-            var counts = entry.Counts;
-            return new(counts.Requests, counts.Errors, counts.Rejected, counts.AverageMs, counts.MaxMs, entry.Subject);
-        }
-    }
+    /// <param name="Country">Empty if it is unknown, like the next.</param>
+    internal sealed record ClientRow(
+        long Requests, long Errors, long Rejected, long AverageMs, long MaxMs, string Client, string Country, string Asn);
 }

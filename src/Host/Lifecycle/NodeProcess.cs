@@ -85,6 +85,7 @@ internal static partial class NodeProcess
             proxy = supervisor.CreateProxy(reloader.Current.Services, inherited);
             arrival?.Proxy = proxy;
             ListReports.Connect(proxy, reloader, problems);
+            jobs.Start(signals.StopRequested, GeoIpMonitor.Connect(proxy.GeoIp, reloader, problems, logs.CreateLogger("geoip")));
             var forwarding = new KernelForwarding(
                 driftEvents, logs.CreateLogger("forward"), problems: problems, inherited: inherited?.Forwarding);
             dataPlane = new CompositeDataPlane(proxy, forwarding);

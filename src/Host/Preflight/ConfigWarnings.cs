@@ -22,6 +22,7 @@ internal static class ConfigWarnings
     [
         .. FindMissingInterfaces(settings.Services, interfaces),
         .. MissingPrograms.FindWarnings(settings.Services),
+        .. GeoIpCheck.FindWarnings(settings.Services),
         .. MissingDnsKeys.FindWarnings(settings.Services),
         .. RootPrograms.FindWarnings(settings.Services),
         .. RouteWarnings.Find(settings.Services),

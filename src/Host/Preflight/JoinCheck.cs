@@ -14,6 +14,7 @@ internal static class JoinCheck
             .Union(JoinRequirements.Of(settings, members: []).FindErrors(settings.Services.Node.Name)),
         .. FindUnusableVips(settings.Services, interfaces),
         .. TlsValidation.BuildContexts(settings.Services),
+        .. GeoIpCheck.FindErrors(settings.Services),
         .. KernelCheck.Run(settings.Services).Errors,
     ];
 

@@ -60,7 +60,7 @@ internal static class ReloadCheck
         if (SessionLogs.ValidateFileChange(before, after) is { } logFailure)
             yield return logFailure;
 
-        foreach (var message in privileges.FindMissing(after))
+        foreach (var message in privileges.FindMissing(after).Concat(GeoIpCheck.FindErrors(after.Services, before.Services)))
             yield return message;
 
         (IPEndPoint? Old, IPEndPoint? New, string Key)[] admin =

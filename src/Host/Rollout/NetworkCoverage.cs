@@ -13,6 +13,8 @@ internal sealed class NetworkCoverage
     /// <summary>True if each inner network lies within an outer one.</summary>
     public bool Covers(ImmutableArray<NetworkList> outer, ImmutableArray<NetworkList> inner)
     {
+        if (ListLocations(inner).Except(ListLocations(outer)).Any())
+            return false;
         var covering = outer.SelectMany(list => list.Parts).OrderByDescending(part => part.Length).ToList();
         return inner.SelectMany(list => list.Parts).All(part => covering.Aggregate(part, Subtract).IsEmpty)
             && Covers(outer.SelectMany(list => list.Downloads), inner.SelectMany(list => list.Downloads));
@@ -24,6 +26,9 @@ internal sealed class NetworkCoverage
 
     /// <inheritdoc cref="Covers(ImmutableArray{NetworkList}, ImmutableArray{NetworkList})"/>
     public bool Covers(ImmutableArray<IPNetwork> outer, ImmutableArray<IPNetwork> inner) => Subtract(inner, outer).IsEmpty;
+
+    private static IEnumerable<(GeoIpKinds, uint)> ListLocations(ImmutableArray<NetworkList> lists) =>
+        lists.SelectMany(list => list.Locations).SelectMany(location => location.Values, (location, value) => (location.Kind, value));
 
     private ImmutableArray<IPNetwork> Subtract(ImmutableArray<IPNetwork> inner, ImmutableArray<IPNetwork> outer)
     {

@@ -51,6 +51,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         Quic = new QuicEndpointSet(control, Workers, Configuration, _options, logger);
         Counters = new CounterState(control, Workers, Listeners, Configuration);
         Log = new LogState(_broker);
+        GeoIp = new GeoIpState(control, Workers);
         Shared = new SharedState(control, Workers, Configuration, Rates);
         foreach (var descriptor in inherited?.Descriptors ?? [])
             FileDescriptor.SetCloseOnExec(descriptor);
@@ -93,6 +94,8 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
     public RuntimeLists Lists { get; }
 
     public LogState Log { get; }
+
+    public GeoIpState GeoIp { get; }
 
     public SharedState Shared { get; }
 
@@ -219,6 +222,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         Shared.Replay(worker);
         KeySets.Replay(worker);
         Log.Replay(worker);
+        GeoIp.Replay(worker);
         worker.Send(new WorkerRequest.SetStopping(IsStopping));
         Flags.Replay(worker);
         Configuration.Replay(worker);

@@ -118,6 +118,8 @@ public sealed class WorkerProxy : IDataPlane, IListAccess
     /// <summary>Set it before the first configuration.</summary>
     internal ListOptions ListOptions { set => _proxy.Lists.Options = value; }
 
+    internal GeoIpState GeoIp => _proxy.GeoIp;
+
     bool IListAccess.HasChanges => _proxy.Lists.HasChanges;
 
     private WorkerProcess? Current => _proxy.Workers.Current;
@@ -316,7 +318,7 @@ public sealed class WorkerProxy : IDataPlane, IListAccess
         if (Current is { HasTransparentSockets: false } && next.Pools.Values.FirstOrDefault(one => one.Balancing.SourceClient) is { } pool)
             ReplaceWorkerFor(pool);
         var previous = _proxy.Configuration.Active;
-        var failures = _proxy.Configuration.Apply(next, Current);
+        var failures = GeoIp.Apply(next.Clients.GeoIp, () => _proxy.Configuration.Apply(next, Current));
         _limits.SetSettings(next);
         if (_proxy.Configuration.Exemptions is var clients && !new SettingsComparer().AreEqual(Guard.Lists, clients))
             Guard.ApplyLists(clients);

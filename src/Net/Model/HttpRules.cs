@@ -47,6 +47,7 @@ public sealed record HttpRule(HttpCondition? When, HttpAction Action)
 [JsonDerivedType(typeof(Percent), nameof(Percent))]
 [JsonDerivedType(typeof(Source), nameof(Source))]
 [JsonDerivedType(typeof(Downloaded), nameof(Downloaded))]
+[JsonDerivedType(typeof(Location), nameof(Location))]
 [JsonDerivedType(typeof(ServersBelow), nameof(ServersBelow))]
 [JsonDerivedType(typeof(FileExists), nameof(FileExists))]
 [JsonDerivedType(typeof(Stopping), nameof(Stopping))]
@@ -140,6 +141,11 @@ public closed record HttpCondition
     /// <summary>An entry of a downloaded list matches.</summary>
     /// <param name="Sample">Shows what the entries are compared with. Its values have no meaning.</param>
     public sealed record Downloaded(ListUse Use, HttpCondition Sample) : HttpCondition;
+
+    /// <summary>The client is in one of the countries or autonomous systems of an <c>allow</c> or <c>deny</c> list.</summary>
+    /// <param name="Values">As a GeoIP table stores them. None is 0.</param>
+    /// <param name="Admits">True for <c>allow</c>.</param>
+    public sealed record Location(GeoIpKinds Kind, ImmutableArray<uint> Values, bool Admits) : HttpCondition;
 
     /// <summary>Fewer than this many servers of a backend accept new sessions (HAProxy <c>nbsrv(BACKEND) lt N</c>).</summary>
     public sealed record ServersBelow(string Backend, int Count) : HttpCondition;

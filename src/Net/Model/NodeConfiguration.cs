@@ -69,6 +69,8 @@ public sealed record ClientLists(ImmutableArray<IPNetwork> Allowed, ImmutableArr
 {
     public static readonly ClientLists None = new([], []);
 
+    public GeoIpSettings GeoIp { get; init; } = GeoIpSettings.None;
+
     /// <summary>Networks whose X-Forwarded-For and X-Forwarded-Proto name the client. They are exempt like <see cref="Allowed"/>.</summary>
     public ImmutableArray<IPNetwork> TrustedProxies { get; init; } = [];
 

@@ -20,6 +20,12 @@ public enum ProblemKind
     /// <summary>A site's monitor passes, but ends in a redirect loop. Subject: the backend of its URL.</summary>
     RedirectLoop,
 
+    /// <summary>A GeoIP file is missing, damaged or old. Subject: its key.</summary>
+    GeoipFile,
+
+    /// <summary>A guard has no GeoIP table, so it refuses clients. Subject: the backend's name.</summary>
+    GeoipMissing,
+
     /// <summary>A limit refuses the visitors behind a proxy that is not trusted. Subject: the backend's name.</summary>
     UntrustedProxy,
 

@@ -71,6 +71,8 @@ public static class ProblemKinds
         new(ProblemKind.OnlyErrors, "errors"),
         new(ProblemKind.Monitor, "site show") { Timing = AlertTiming.Slow },
         new(ProblemKind.RedirectLoop, "site show", SubjectKind.Backend),
+        new(ProblemKind.GeoipFile, "check") { Timing = AlertTiming.Slow },
+        new(ProblemKind.GeoipMissing, "check", SubjectKind.Backend) { BlocksClients = true },
         new(ProblemKind.UntrustedProxy, "lb clients", SubjectKind.Backend),
         new(ProblemKind.UnservedListener, "check", SubjectKind.Frontend),
         new(ProblemKind.OwnerWithoutServers, "health show"),

@@ -21,7 +21,7 @@ internal static partial class RouteRules
         new HttpCondition.Text(HttpSubject.FullHeader, "accept", HttpMatch.Contains, ["text/html"], IgnoreCase: true),
     ]);
 
-    public static RouteRuleSource Source { get; } = new(List, ToRule, Forwarding);
+    public static RouteRuleSource Source { get; } = new(List, ToRule, Forwarding) { Unavailable = new DenyAction(503) };
 
     /// <summary>Returns the request rules, each with its phase.</summary>
     /// <param name="settings">Must have a route.</param>

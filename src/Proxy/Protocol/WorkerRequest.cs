@@ -39,6 +39,7 @@ internal abstract record WorkerRequest<T> : WorkerRequest;
 [JsonDerivedType(typeof(RetainLists), nameof(RetainLists))]
 [JsonDerivedType(typeof(SetBans), nameof(SetBans))]
 [JsonDerivedType(typeof(SetKeySets), nameof(SetKeySets))]
+[JsonDerivedType(typeof(SetGeoIpTable), nameof(SetGeoIpTable))]
 [JsonDerivedType(typeof(SetTicketKeys), nameof(SetTicketKeys))]
 [JsonDerivedType(typeof(SetCertificates), nameof(SetCertificates))]
 [JsonDerivedType(typeof(SetChallenges), nameof(SetChallenges))]
@@ -121,6 +122,9 @@ internal abstract record WorkerRequest
 
     /// <summary>Replaces the downloaded keys of these sources.</summary>
     internal sealed record SetKeySets(ImmutableArray<KeySetState> Sets) : Command;
+
+    /// <param name="Content">Null removes the table.</param>
+    internal sealed record SetGeoIpTable(GeoIpKinds Kind, byte[]? Content) : Command;
 
     /// <param name="Keys">Exported, the current one first.</param>
     internal sealed record SetTicketKeys(ImmutableArray<string> Keys) : Command;

@@ -28,6 +28,7 @@ internal abstract class CompiledCondition
         HttpCondition.Percent percent => new PercentCondition(percent, environment.ConditionBuffer),
         HttpCondition.Source source => new SourceAddressCondition(source),
         HttpCondition.Downloaded list => new DownloadedCondition(list.Use, environment),
+        HttpCondition.Location location => new LocationCondition(location, environment.GeoIp),
         HttpCondition.ServersBelow below => new ServerCountCondition(environment.GetBackend(below.Backend), below.Count),
         HttpCondition.Rate rate => new RateCondition(environment.Rates.GetRates(rate.Table, rate.Period), rate.Above),
         HttpCondition.TrackedRate rate => new TrackedRateCondition(rate),

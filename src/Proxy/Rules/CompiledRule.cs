@@ -8,7 +8,13 @@ internal sealed class CompiledRule
     private readonly IndirectGuard? _indirectGuard;
 
     public CompiledRule(HttpRule rule, RuleEnvironment environment)
+        : this(rule, environment, CreateGeoIpGuard(rule, environment))
     {
+    }
+
+    private CompiledRule(HttpRule rule, RuleEnvironment environment, GeoIpGuard? geoIp)
+    {
+        GeoIp = geoIp;
         (Source, Action) = (rule, rule.Action);
         IsGuard = Action.Refuses;
         SelectsBackend = Action.Has(ActionTraits.SelectsBackend);
@@ -31,6 +37,9 @@ internal sealed class CompiledRule
     public HttpRule Source { get; }
 
     public CompiledCondition? When { get; }
+
+    /// <summary>Null unless the rule decides about access by country or autonomous system.</summary>
+    public GeoIpGuard? GeoIp { get; }
 
     public HttpAction Action { get; }
 
@@ -61,5 +70,14 @@ internal sealed class CompiledRule
             return _indirectGuard.Matches(message, out isDisputed);
         isDisputed = false;
         return When is null || When.Evaluate(message);
+    }
+
+    private static GeoIpGuard? CreateGeoIpGuard(HttpRule rule, RuleEnvironment environment)
+    {
+        if (GeoIpNeeds.Of(rule) == GeoIpKinds.None)
+            return null;
+        // It keeps the condition, so that it covers the same other names of a resource.
+        var refusal = rule with { Action = environment.Routes.Unavailable, Description = "deny 503: a guard lacks its GeoIP file" };
+        return new(environment.GeoIp, GeoIpNeeds.Of(rule.Action), new CompiledRule(refusal, environment, geoIp: null));
     }
 }

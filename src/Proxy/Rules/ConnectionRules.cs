@@ -87,7 +87,11 @@ internal sealed class ConnectionRules
             // An unusual spelling of a request must not bypass a rule.
             if (!isReadable && _readsRequest[i] && (!rule.SelectsBackend || backend is null))
                 return false;
-            if (rule.When is not null && !rule.When.Evaluate(view))
+            rule.GeoIp?.Begin();
+            var matches = rule.When is null || rule.When.Evaluate(view);
+            if (rule.GeoIp?.Refuses(matches) == true)
+                return false;
+            if (!matches)
                 continue;
             client.Trace?.AddRule(rule.Source, hasBackend: backend is not null);
             if (!rule.Compiled.Admits(view, ref backend))

@@ -20,6 +20,9 @@ public static class RequestValues
         new("src_port", "The client's port.", "%[src_port]", ValueScope.Connection,
             (scoped ref writer, scoped in message, _, _) => WriteNumber(ref writer, message.Source.Port))
         { Kind = ValueKind.Number },
+        new("country", "The code of the client's country, such as DE.", "%[country]", ValueScope.Connection, GeoIpLookup.WriteCountry),
+        new("asn", "The number of the client's autonomous system.", "%[asn]", ValueScope.Connection, GeoIpLookup.WriteAsn)
+        { Kind = ValueKind.Number },
         new("dst", "The address that the client connected to.", "%[dst]", ValueScope.Connection,
             (scoped ref writer, scoped in message, _, _) => WriteAddress(ref writer, message.Destination))
         { Kind = ValueKind.Address },

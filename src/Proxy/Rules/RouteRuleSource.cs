@@ -25,4 +25,8 @@ internal enum RoutePhase
 /// <param name="List">Returns the request rules of a backend that has a route, in their order.</param>
 /// <param name="Shared">The rules that many routes have.</param>
 internal sealed record RouteRuleSource(
-    Func<HttpPoolSettings, List<(RoutePhase Phase, HttpRule Rule)>> List, Func<RouteHeader, HttpRule> ToRule, HttpRule[] Shared);
+    Func<HttpPoolSettings, List<(RoutePhase Phase, HttpRule Rule)>> List, Func<RouteHeader, HttpRule> ToRule, HttpRule[] Shared)
+{
+    /// <summary>Responds with 503, in place of a guard that cannot decide.</summary>
+    public required HttpAction Unavailable { get; init; }
+}

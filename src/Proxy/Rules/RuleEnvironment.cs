@@ -18,6 +18,8 @@ internal sealed class RuleEnvironment(LoopMemory memory, RouteRuleSource routes)
     /// <summary>The per-client rates that rules track. Shared by all loops.</summary>
     public required RateTableRegistry Rates { get; init; }
 
+    public required GeoIpLookup GeoIp { get; init; }
+
     public ListSlots Lists { get; } = new();
 
     /// <summary>Those of the path that a guard has tested last.</summary>

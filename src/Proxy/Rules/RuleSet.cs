@@ -71,7 +71,10 @@ internal sealed class RuleSet
             var rule = _rules[i];
             if (cursor.IsAllowed && !rule.SelectsBackend && !rule.Source.IsMandatory)
                 continue;
+            rule.GeoIp?.Begin();
             var matches = rule.Matches(message, out cursor.IsDisputed);
+            if (rule.GeoIp?.Refuses(matches) == true)
+                (rule, matches) = (rule.GeoIp.Refusal, true);
             if (cursor.IsDisputed)
                 rule.Compiled.Dispute(changes, message, matches, hasBackend: cursor.Backend is not null);
             if (!matches)

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using HaActors.Net.Certificates;
 using HaActors.Net.Common;
+using HaActors.Net.GeoIp;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Traffic;
@@ -58,7 +59,7 @@ internal sealed class RequestHandler : IDisposable
     {
         if (request is not Command command)
             return Query(request);
-        if (command is Apply or SetCertificates)
+        if (command is Apply or SetCertificates or SetGeoIpTable)
             _trimmer.OnChange();
         Execute(command, descriptors);
         return true;
@@ -155,6 +156,9 @@ internal sealed class RequestHandler : IDisposable
             case SetKeySets { Sets: var sets }:
                 foreach (var set in sets)
                     _plane.KeySets.Set(set);
+                break;
+            case SetGeoIpTable table:
+                _plane.GeoIp.Set(table.Kind, table.Content is null ? null : new GeoIpTable(table.Content));
                 break;
             case SetTicketKeys tickets:
                 var keys = tickets.Keys.Select(TicketKey.Import).OfType<TicketKey>().ToList();

@@ -75,6 +75,21 @@ public sealed class DownloadedListTests : WorkerTest
     }
 
     [Fact]
+    public async Task Header_of_a_group_counts_once_its_proxy_is_listed()
+    {
+        Configure("""
+            ha.lists.x.url = "https://a.test/x"
+            ha.clients.proxy-groups.cdn { trusted-proxies = ["list:x"], header = X-Client }
+            ha.frontends.www.rules = ["set-header X-Note %[src]"]
+            """);
+        Assert.EndsWith("app127.0.0.1", await SendAsync($"{Honest}\r\nX-Client: {Listed}"));
+
+        await UpdateAsync("127.0.0.0/8");
+
+        Assert.EndsWith($"app{Listed}", await SendAsync($"{Honest}\r\nX-Client: {Listed}"));
+    }
+
+    [Fact]
     public async Task Sender_of_proxy_headers_is_trusted_once_it_is_listed()
     {
         const string Header = "PROXY TCP4 192.0.2.1 192.0.2.2 1 80\r\n";

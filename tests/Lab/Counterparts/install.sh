@@ -15,6 +15,7 @@ need_debian "the counterpart tests" ip=iproute2 '/usr/lib/*/libpcap.so.0.8=libpc
     named=bind9 nsupdate=bind9-dnsutils jq=jq certutil=libnss3-tools /usr/sbin/pgbouncer=pgbouncer \
     lexicon=lexicon /usr/lib/python3/dist-packages/dns=python3-dnspython /usr/lib/python3/dist-packages/jwt=python3-jwt \
     /usr/lib/python3/dist-packages/cryptography=python3-cryptography \
+    mmdblookup=mmdb-bin '/usr/lib/*/perl5/*/MaxMind/DB/Writer.pm=libmaxmind-db-writer-perl' \
     || die "the counterpart tests need these packages"
 conda_packages=(mysql-server=8.4 mysql-client=8.4 consul oauth2-proxy)
 for program in mysqld mysql consul oauth2-proxy; do

@@ -134,6 +134,7 @@ internal sealed partial class SideBySide : IAsyncDisposable
         var read = new HaConfigReader(Interfaces.None, "h1").ReadFile(written, revision: 1);
         Assert.True(read.Errors.IsEmpty, string.Join('\n', read.Errors) + "\n" + output);
         var services = read.Settings!.Services;
+        _plane.Apply(new([], [], services.Clients));
         foreach (var backend in services.Backends)
         {
             _plane.ReplacePool(PoolBuilder.Build(backend, backend.Servers.Select(server => new ServerCandidate(

@@ -26,6 +26,8 @@ export function rankingContent(loaded) {
   ];
 }
 
-const rankingRow = (row, site) => html`<tr><th scope="row">${site ? '' : html`<span class="quiet">${row.site}</span>`}${row.path ?? row.client}</th>
+const origin = row => row.country || row.asn ? html` <span class="quiet">${`${row.country} ${row.asn}`.trim()}</span>` : '';
+
+const rankingRow = (row, site) => html`<tr><th scope="row">${site ? '' : html`<span class="quiet">${row.site}</span>`}${row.path ?? row.client}${origin(row)}</th>
   <td class="number">${short(row.requests)}</td><td class="number ${row.errors ? 'bad' : ''}">${short(row.errors)}</td>
   <td class="number">${short(row.rejected)}</td><td class="number" title="at most ${row.maxMs} ms">${row.averageMs} ms</td></tr>`;

@@ -1,0 +1,66 @@
+using HaActors.Lab.Network;
+using HaActors.Lab.Sites;
+using HaActors.Lab.Tests.Site;
+
+namespace HaActors.Lab.Tests.Counterparts;
+
+/// <summary>Two real nodes, each with its own GeoIP file.</summary>
+[Trait("Tier", "Release")]
+public sealed class GeoIpClusterTests
+{
+    private const string Client = "198.51.100.7";
+
+    [Fact]
+    public void Node_without_its_file_refuses_clients_and_yields_its_vip_until_it_has_one()
+    {
+        using var site = new SiteUnderTest(nodes: 2, addresses: 1);
+        var (lacking, other) = (site.Lab.Nodes[0], site.Lab.Nodes[1]);
+        LabSite.AppendSharedConfig("""
+            ha.node.local-keys = [ha.clients.country-file, ha.clients.asn-file]
+            ha.clients.trusted-proxies = [10.77.0.1]
+            ha.sites.":8088" { respond = shop, allow = [DE] }
+            """);
+        foreach (var node in site.Lab.Nodes)
+            LabSite.Configure($"ha.clients {{ country-file = \"{FileOf(node)}\", asn-file = \"{FileOf(node)}\" }}", node);
+        Install(other, "DE");
+
+        lacking.Start();
+        site.Await("the only node refuses", () => Get(site.Lab.Addresses[0]) == "503", () => File.ReadAllText(lacking.Log));
+        site.Await("status names it", () => Status(lacking).Contains($"its guards need {FileOf(lacking)}"), () => Status(lacking));
+        Assert.Contains("there is no such file", Run(lacking, "check").Error);
+        other.Start();
+        site.Await("the other node serves the VIP", () => Get(site.Lab.Addresses[0]) == "200", () => Status(lacking));
+        Assert.Equal("503", Get(lacking.Address));
+
+        var shared = File.ReadAllText(Programs.SharedConfig);
+        LabSite.AppendSharedConfig("ha.services.raw { listen = 8089, to = \"10.77.0.12:8088\", deny = [AS64496] }");
+        Assert.Contains("install the file on every node", $"{lacking.Pbm("config", "reload")}");
+        File.WriteAllText(Programs.SharedConfig, shared);
+
+        Install(lacking, "DE");
+        site.Await("the file takes effect", () => Get(lacking.Address) == "200" && !Status(other).Contains(FileOf(lacking)));
+        site.Await("the busiest clients have it", () => other.Pbm("lb", "clients", "-o", "json").Output.Contains("AS64500"));
+        Install(lacking, "FR");
+        site.Await("its replacement takes effect", () => Get(lacking.Address) == "403");
+        File.WriteAllText(FileOf(other), "damaged");
+        site.Await("the status warns", () => Status(lacking).Contains("The last good version stays in use"), () => Status(lacking));
+        Assert.Equal("200", Get(other.Address));
+    }
+
+    private static string FileOf(LabNode node) => Path.Combine(LabNetwork.StateFolder, $"{node.Name}.mmdb");
+
+    private static void Install(LabNode node, string country)
+    {
+        GeoIpDatabase.Write($"{FileOf(node)}.new", [$"198.51.100.0/24 {country} 64500"]);
+        File.Move($"{FileOf(node)}.new", FileOf(node), overwrite: true);
+    }
+
+    private static string Status(LabNode node) => node.Pbm("status", "show").Output;
+
+    private static (int Status, string Output, string Error) Run(LabNode node, string command) =>
+        Programs.RunIn(node.Name, Programs.Find("haactors"), command, "--config", node.Config);
+
+    private static string Get(string address) => Programs.RunIn(
+        LabSite.Client, "curl", "-s", "-m", "5", "-o", "/dev/null", "-w", "%{http_code}", "-H", $"X-Forwarded-For: {Client}",
+        $"http://{address}:8088/").Output;
+}
