@@ -13,7 +13,7 @@ internal sealed class KeySetDownload(KeySetSource source, string trustedRoots)
     private const int MaxBytes = 256 << 10;
     private const int MaxReasonLength = 140;
 
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     private string? _url = source.IsIssuer ? null : source.Url;
 

@@ -21,7 +21,7 @@ internal sealed class TokenChecks : IResumable, IDisposable
     private static readonly long Turn = Stopwatch.Frequency / 1000;
 
     // Longer than two downloads and the pause between them.
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly EventLoop _loop;
     private readonly TokenVerifier _verifier;
