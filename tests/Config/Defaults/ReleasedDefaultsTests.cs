@@ -40,15 +40,17 @@ public sealed class ReleasedDefaultsTests
     [InlineData("ha.a.rise = 2|generated ha.b.fall = 1", "", false)]
     [InlineData("ha.a.rise = 2|resolved ha.b.http.folder.new = False", "", true)]
     [InlineData("ha.a.rise = 2|resolved ha.b.http.folder.new = True", "", false)]
+    [InlineData("ha.a.rise = 2|resolved ha.b.http.route.new-count = 0", "", true)]
+    [InlineData("ha.a.rise = 2|resolved ha.b.http.route.new-count = 1", "", false)]
     public void Change_counts_as_announced_only_if_its_key_is_named(string current, string steps, bool isAccepted) =>
         Assert.Equal(isAccepted, FindUnannounced(["ha.a.rise = 2"], current.Split('|'), steps).Count == 0);
 
-    // A new key of reference.conf changes nothing. Nor does a new switch of a folder, route or TLS that is off; the records have all
-    // their earlier switches, because the plain backend has none of them. Any other new line overrides a default.
+    // A new key of reference.conf changes nothing. Nor does a new switch of a folder, route or TLS that is off, or a count of zero; the
+    // records have all their earlier ones, because the plain backend has none of them. Any other new line overrides a default.
     private static List<string> FindUnannounced(string[] recorded, string[] current, string steps)
     {
         var added = current.Except(recorded).Where(line => !line.StartsWith("ha.", StringComparison.Ordinal))
-            .Where(line => !Regex.IsMatch(line, @"^resolved \S+\.(http\.folder|http\.route|tls)\.[\w-]+ = False$"));
+            .Where(line => !Regex.IsMatch(line, @"^resolved \S+\.(http\.folder|http\.route|tls)\.([\w-]+ = False|[\w-]+-count = 0)$"));
         var changes = recorded.Except(current).Select(line => $"- {line}").Concat(added.Select(line => $"+ {line}"));
         return [.. changes.Where(line => !Regex.IsMatch(steps, $@"`([\w-]+\.)*{Regex.Escape(KeyOf(line))}(`| =)"))];
 

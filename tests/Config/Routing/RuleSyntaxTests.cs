@@ -72,6 +72,7 @@ public sealed class RuleSyntaxTests
             .ToLookup(entry => entry.Name is "be_name" or "srv_name", entry => $"set-header X-A {entry.Example}");
 
         TestConfig.ReadValid(Site + $$"""
+            ha.clients { country-file = "/c.mmdb", asn-file = "/a.mmdb" }
             ha.backends.login.rules = [deny]
             ha.sites."a.test:81" {
               to = "a:80", https = off, routes.b.to = "b:80"

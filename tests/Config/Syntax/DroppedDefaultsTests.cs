@@ -22,6 +22,12 @@ public sealed class DroppedDefaultsTests
         Assert.All(all.SelectMany(_ => all, (first, second) => new[] { first, second }), lines =>
         {
             var result = Read(lines);
+            if (lines[0].Contains("NOT_SET") && (lines[1].Contains("+=") || lines[1].Contains("${?ha.")))
+            {
+                Assert.Contains("NOT_SET is empty or not set", Assert.Single(result.Errors).Rule);
+                return;
+            }
+
             if (lines.Any(Replacing.Contains) || KeepsDefault(result))
             {
                 Assert.Empty(result.Warnings);

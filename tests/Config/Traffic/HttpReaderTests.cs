@@ -14,7 +14,9 @@ public sealed class HttpReaderTests
     public void Http_defaults_in_the_configuration_match_the_defaults_in_code()
     {
         var http = Read("mode = http")!;
-        Assert.Equal(new HttpSettings { Rules = http.Rules, ResponseRules = http.ResponseRules, ErrorFiles = http.ErrorFiles }, http);
+        var expected = new HttpSettings { Rules = http.Rules, ResponseRules = http.ResponseRules, ErrorFiles = http.ErrorFiles };
+        Assert.Equal(expected with { LoginHeaders = http.LoginHeaders }, http);
+        Assert.Empty(http.LoginHeaders);
         Assert.Empty(http.Rules);
         var pool = TestConfig.ReadValid(TestConfig.Node + TestConfig.App).Services.Backends[0].Http;
         Assert.Equal(new HttpPoolSettings { Rules = pool.Rules, ResponseRules = pool.ResponseRules, ErrorFiles = pool.ErrorFiles }, pool);
@@ -96,9 +98,9 @@ public sealed class HttpReaderTests
     [InlineData(
         "return 200 text/plain '%[src] 100%' hdr X %[x]",
         "ReturnAction { Status = 200, ContentType = text/plain, Body = %[src] 100%, Fields = X: %[x]\r\n, Template =  }")]
-    [InlineData("redirect scheme https code 301", "RedirectAction { Code = 301, Location = https://%[host]%[uri] }")]
-    [InlineData("redirect prefix https://x", "RedirectAction { Code = 302, Location = https://x%[uri] }")]
-    [InlineData("redirect location /x%[query]", "RedirectAction { Code = 302, Location = /x%[query] }")]
+    [InlineData("redirect scheme https code 301", "RedirectAction { Code = 301, Location = https://%[host]%[uri], KeepsQuery = False }")]
+    [InlineData("redirect prefix https://x", "RedirectAction { Code = 302, Location = https://x%[uri], KeepsQuery = False }")]
+    [InlineData("redirect location /x%[query]", "RedirectAction { Code = 302, Location = /x%[query], KeepsQuery = False }")]
     [InlineData("set-header X-A %[src]", "SetHeaderAction { Name = X-A, Value = %[src] }")]
     [InlineData("add-header X-A ''", "AddHeaderAction { Name = X-A, Value =  }")]
     [InlineData("del-header X-A", "DeleteHeaderAction { Name = X-A }")]
