@@ -74,12 +74,49 @@ public sealed class MaintenanceConsoleTests : IAsyncLifetime
         Assert.Equal((true, isAnnounced), (result.Ok, $"{result.Warning}".Contains("closed after 10 s", StringComparison.Ordinal)));
     }
 
+    [Theory]
+    [InlineData("", "beta", "a.test@beta")]
+    [InlineData("eu", "beta", "a.test@beta")]
+    [InlineData("", "own", "a.test")]
+    public async Task Preview_names_the_part_of_a_site_that_stops_serving(string failed, string drained, string expected)
+    {
+        var guardian = _system.ActorOf(Props.Create(() => new SiteGuardian(failed)));
+        var preview = new MaintenancePreview(new NodeConsole(guardian, TimeSpan.FromSeconds(30), TestReloader.Create()));
+
+        Assert.Equal(new($"This takes down {expected} for new clients.", IsOutage: true), await preview.OfNodeLossAsync(drained));
+    }
+
     private MaintenanceConsole Create(bool isInteractive)
     {
         var drained = _drained;
         var console = new NodeConsole(
             _system.ActorOf(Props.Create(() => new Guardian(drained))), TimeSpan.FromSeconds(30), TestReloader.Create());
         return new MaintenanceConsole(console, isInteractive, _ => { }, default);
+    }
+
+    /// <summary>A site with two routes. Each backend has one server, on the node of the same name.</summary>
+    private sealed class SiteGuardian : ReceiveActor
+    {
+        public SiteGuardian(string failed)
+        {
+            Receive<AdminMessages.WhatIf>(_ => Sender.Tell(new AdminMessages.WhatIfTable([], null)));
+            Receive<StatusMessages.GetService>(query =>
+                Sender.Tell(Report([failed, .. (query.After?.Servers ?? []).Select(server => server.Backend)])));
+        }
+
+        private static StatusMessages.ServiceReport Report(string[] failed)
+        {
+            ImmutableArray<BackendView> backends = [Create("beta", "a.test@beta"), Create("eu", "a.test@eu"), Create("own", "a.test")];
+            var ofRoutes = backends.All(backend => backend.ServesClients) ? EntryState.Up : EntryState.Partial;
+            var state = failed.Contains("own") ? EntryState.Down : ofRoutes;
+            return new([], []) { Backends = backends, Entries = [new("a.test", state, backends, []) { Kind = EntryKind.Site }] };
+
+            BackendView Create(string name, string title) =>
+                new(name, title, [new("s1", $"{name}:1", HealthState.Up, ServerCondition.Usable, default) { Node = name }])
+                {
+                    ServesClients = !failed.Contains(name),
+                };
+        }
     }
 
     /// <summary>The service db fails if the VIP leaves the node "owner", or without its server on the node "host".</summary>

@@ -97,13 +97,29 @@ internal sealed class MaintenancePreview(NodeConsole console)
         if (planned is { Servers.IsEmpty: true, Moves.IsEmpty: true })
             return new Impact("", IsOutage: false);
 
-        var before = (await EvaluateAsync(Unchanged)).Entries.ToLookup(entry => entry.Name, entry => entry.State);
+        var before = await EvaluateAsync(Unchanged);
         var after = await EvaluateAsync(planned);
-        var lost = after.Entries.Where(entry => entry.State >= EntryState.Partial && before[entry.Name].All(state => state < entry.State))
-            .Select(entry => entry.Name).ToList();
-        lost.AddRange(planned.Moves.Where(move => move.Value.Length == 0).Select(move => $"VIP {move.Key}"));
+        var earlier = before.Entries.ToLookup(entry => entry.Name);
+        var lost = after.Entries.SelectMany(entry => ListLost(earlier[entry.Name], entry), (entry, title) => (entry.Name, Title: title))
+            .ToLookup(each => each.Name, each => each.Title);
+        var vips = planned.Moves.Where(move => move.Value.Length == 0).Select(move => $"VIP {move.Key}");
+        List<string> titles = [.. lost.SelectMany(each => each), .. vips];
+        if (titles.Count == 0)
+            return new Impact("", IsOutage: false);
         var causes = after.Causes.Where(cause => cause.Unavailable.Any(lost.Contains));
-        return new Impact(lost.Count == 0 ? "" : (describe ?? DescribeOutage)(NameList.Format(lost), causes), IsOutage: lost.Count > 0);
+        return new Impact((describe ?? DescribeOutage)(NameList.Format(titles), causes), IsOutage: true);
+    }
+
+    /// <summary>Names an entry that gets worse. Of a site whose own servers stay, names the paths and routes that stop serving.</summary>
+    private static List<string> ListLost(IEnumerable<EntryView> before, EntryView after)
+    {
+        List<string> whole = after.State >= EntryState.Partial && before.All(entry => entry.State < after.State) ? [after.Name] : [];
+        if (after.Kind != EntryKind.Site || (after.State == EntryState.Down && whole.Count > 0))
+            return whole;
+        var served = before.SelectMany(entry => entry.Backends).Where(each => each.ServesClients).Select(each => each.Name).ToHashSet();
+        var parts = after.Backends.Where(each => each is { ServesClients: false, SharesServers: false } && served.Contains(each.Name))
+            .Select(each => each.Title).ToList();
+        return parts.Count > 0 ? parts : whole;
     }
 
     private async Task<StatusReport> EvaluateAsync(StatusMessages.Maintenance planned) => StatusReport.Evaluate(
