@@ -50,13 +50,21 @@ internal static partial class Secrets
         // The value of an option such as --password is the next item of the argument list.
         var following = values.Where(value => IsSecretOption(value.Value, onlyKnownSecrets))
             .Select(value => NextItemPath(value.Path)).ToHashSet();
+        // HMAC replaces a long secret by its hash (RFC 2104 section 2), so the file's fingerprint could sign tokens.
+        var secretFiles = values.Where(value => !onlyKnownSecrets && NamesSecretFile(value)).Select(value => value.Path).ToHashSet();
         return values.Select(value =>
-            value with { Value = following.Contains(value.Path) ? Hidden : Redact(value.Path, value.Value, onlyKnownSecrets) });
+            value with { Value = IsHidden(value.Path) ? Hidden : Redact(value.Path, value.Value, onlyKnownSecrets) });
+
+        bool IsHidden(string path) => following.Contains(path)
+            || (secretFiles.Count > 0 && path.LastIndexOf('[') is > 0 and var at && secretFiles.Contains(path[..at]));
     }
 
     /// <summary>Hides passwords in URLs, and everything after a name that indicates a secret.</summary>
     public static string HideInText(string text) =>
         UrlPasswordPattern().Replace(SecretAssignmentPattern().Replace(text, $"$1{Hidden}"), Hidden);
+
+    private static bool NamesSecretFile(WrittenValue value) =>
+        value.Path.EndsWith(".jwt.secret-file", StringComparison.Ordinal) || value.Value.Contains("secret-file", StringComparison.Ordinal);
 
     private static bool IsUrl(string value) =>
         value.StartsWith("http://", StringComparison.Ordinal) || value.StartsWith("https://", StringComparison.Ordinal);
@@ -80,7 +88,8 @@ internal static partial class Secrets
             ? $"{path[..at]}[{index + 1}]"
             : "";
 
-    [GeneratedRegex(@"^\s*(?:basic[-_]auth\s+[^\s:]+|forward[-_]auth\s+\S+\s+[^\s?]+|track\s+\S+)(?:\s|$)")]
+    [GeneratedRegex(@"^\s*(?:basic[-_]auth\s+[^\s:]+|forward[-_]auth\s+\S+\s+[^\s?]+|track\s+\S+"
+        + @"|jwt(?=[^?]*\z).*\ssecret-file\s+/\S+)(?:\s|$)")]
     private static partial Regex NamingRulePattern();
 
     [GeneratedRegex("pass(?:word|wd|phrase)|secret|token|credential|secure-cookie|api-?key", RegexOptions.IgnoreCase)]
