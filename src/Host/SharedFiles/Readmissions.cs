@@ -9,14 +9,17 @@ internal sealed class Readmissions(RevisionStore store, ConfigBundle bundle)
 
     private readonly Dictionary<string, FileKind> _kinds = FileKinds.Of(bundle);
     private readonly HashSet<string> _blocking = FileKinds.ListBlocking(bundle);
+    private readonly HashSet<string> _tokenKeys = TokenKeyFiles.List(bundle);
 
     /// <summary>Whether the file decides who has access.</summary>
-    public bool IsGuard(string path) => _blocking.Contains(path) || Admits(_kinds.GetValueOrDefault(path));
+    public bool IsGuard(string path) => _blocking.Contains(path) || _tokenKeys.Contains(path) || Admits(_kinds.GetValueOrDefault(path));
 
     /// <summary>Returns a line for each command that the content would undo.</summary>
     public IEnumerable<string> Describe(string path, byte[] content)
     {
         if (!IsGuard(path) || store.Versions.FindLatest(path) is not { } latest || latest.AsSpan().SequenceEqual(content))
+            return [];
+        if (_tokenKeys.Contains(path) && !TokenKeyFiles.HasRemovedKey(content, latest))
             return [];
         var kind = _kinds.GetValueOrDefault(path);
         var log = store.Versions.Logs.Of(path);
