@@ -40,6 +40,12 @@ internal static partial class RuleSecrets
 
     private static IEnumerable<Range> FindSecrets(string path, string line, bool onlyKnownSecrets)
     {
+        var queries = onlyKnownSecrets ? [] : ListQueryPattern().Matches(line).Select(query => query.Index..EndIndexOf(query));
+        return FindInWords(path, line, onlyKnownSecrets).Concat(queries);
+    }
+
+    private static IEnumerable<Range> FindInWords(string path, string line, bool onlyKnownSecrets)
+    {
         if (ListPathPattern().Match(path) is not { Success: true } list)
             return [];
         var words = RuleTokenizer.Scan(line);
@@ -121,6 +127,10 @@ internal static partial class RuleSecrets
         @"\.(?:(?<acl>acls\.[^\[]+|waiting-room-admit)|(?<condition>if|monitor-fail|connection-rules)|(?<keyed>stick|rate-limit)"
         + @"|(?<response>response-)?rules)(?:\[\d+\])?\z")]
     private static partial Regex ListPathPattern();
+
+    // The query in the URL of a downloaded list or map.
+    [GeneratedRegex("""(?<=-f\s+["']?https://[^\s?]*\?)[^\s"']+|(?<=,map[\w-]*\(https://[^\s,()?]*\?)[^\s,()]+""")]
+    private static partial Regex ListQueryPattern();
 
     [GeneratedRegex(@"^[!({]*(?:re[qs]\.|first\.)?(?:f?hdr|cook|var|url|query)[\w-]*\(")]
     private static partial Regex SecretConditionPattern();

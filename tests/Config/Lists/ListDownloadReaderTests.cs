@@ -24,6 +24,22 @@ public sealed class ListDownloadReaderTests
     }
 
     [Theory]
+    [InlineData("ha.frontends.www.rules = [\"deny if { src -f @ }\"]")]
+    [InlineData("ha.frontends.www.rules = [\"redirect location %[path,map(@)] if { path,map_beg(@,none) a }\"]")]
+    [InlineData("ha.frontends.www { acls.bad = \"src -f @\", rules = [\"deny if bad\"] }")]
+    [InlineData("ha.frontends.www.log-format = \"%[src,map_ip(@)]\"")]
+    [InlineData("ha.services.ssh { listen = 2222, to = \"10.0.0.1:22\", deny = [\"@\"] }")]
+    public void Query_of_a_url_is_hidden_in_rules(string line)
+    {
+        var read = TestConfig.Text(Base + line.Replace("@", "https://a.test/x?key=12345"));
+
+        var rules = read.Settings!.Services.Frontends.SelectMany(each => each.ConnectionRules.Concat(each.Http?.Rules ?? []));
+        var shown = string.Join('\n', Secrets.Hide(read.Written).Select(each => each.Value).Concat(rules.Select(rule => rule.Description)));
+        Assert.Contains("https://a.test/x?", shown);
+        Assert.DoesNotContain("12345", shown);
+    }
+
+    [Theory]
     [InlineData("deny if { src -f list:x }", true)]
     [InlineData("deny unless { src -f list:x }", false)]
     [InlineData("deny unless { path /a } or not { hdr(x) -f list:x }", true)]
