@@ -68,25 +68,8 @@ internal static class NetworkListReader
         return network is not null || text.Length == 0;
     }
 
-    private static ProxyGroup ReadGroup(Section section)
-    {
-        var header = section.GetScalar("header");
-        if (header is { Text: var name }
-            && (!HttpNames.IsToken(name) || HttpNames.IsFramingHeader(name) || name.ToLowerInvariant() is "host" or "forwarded"))
-        {
-            section.Reading.Fail(header, "must be the name of a header that holds only the client's address, such as CF-Connecting-IP");
-        }
-
-        var sendsScheme = section.Find("forwarded-proto") is null || section.GetBool("forwarded-proto");
-        var proxies = ReadList(section, "trusted-proxies");
-        section.RejectUnknownKeys();
-        return new ProxyGroup(proxies.Join(), header?.Text ?? "", sendsScheme) { Downloads = proxies.Downloads };
-    }
-
-    private static NetworkList ReadWithLocations(Section section, string key) =>
-        ReadList(section, key, skipsLocations: true) with { Locations = GeoIpReader.ReadLocations(section, key) };
-
-    private static NetworkList ReadList(Section section, string key, bool skipsLocations = false)
+    /// <param name="skipsLocations">False to refuse countries and autonomous systems.</param>
+    public static NetworkList ReadList(Section section, string key, bool skipsLocations = false)
     {
         List<ImmutableArray<IPNetwork>> parts = [];
         List<IPNetwork> written = [];
@@ -105,6 +88,24 @@ internal static class NetworkListReader
 
         return new NetworkList([.. parts.Prepend([.. written]).Where(part => !part.IsEmpty)]) { Downloads = [.. downloads] };
     }
+
+    private static ProxyGroup ReadGroup(Section section)
+    {
+        var header = section.GetScalar("header");
+        if (header is { Text: var name }
+            && (!HttpNames.IsToken(name) || HttpNames.IsFramingHeader(name) || name.ToLowerInvariant() is "host" or "forwarded"))
+        {
+            section.Reading.Fail(header, "must be the name of a header that holds only the client's address, such as CF-Connecting-IP");
+        }
+
+        var sendsScheme = section.Find("forwarded-proto") is null || section.GetBool("forwarded-proto");
+        var proxies = ReadList(section, "trusted-proxies");
+        section.RejectUnknownKeys();
+        return new ProxyGroup(proxies.Join(), header?.Text ?? "", sendsScheme) { Downloads = proxies.Downloads };
+    }
+
+    private static NetworkList ReadWithLocations(Section section, string key) =>
+        ReadList(section, key, skipsLocations: true) with { Locations = GeoIpReader.ReadLocations(section, key) };
 
     private static ListUse ReadDownload(ConfigReadContext reading, ConfigScalar entry, bool blocks)
     {

@@ -17,7 +17,7 @@ internal static class NameListReader
     /// <summary>Returns null if the site takes no listed names.</summary>
     public static NameListSettings? Read(Section section, Site site)
     {
-        var addresses = NetworkListReader.ReadAccessList(section, AddressKey);
+        var addresses = NetworkListReader.ReadList(section, AddressKey);
         var value = section.Find(Key);
         if (section.FindOwn(AddressKey) is { } unused && (value is null || !site.UsesTls))
             section.Reading.Fail(unused, $"needs {Key} and https = on");
@@ -38,10 +38,7 @@ internal static class NameListReader
                 section.Reading.Fail(item, "must be the absolute path of a file, or an https URL; write a single name in aliases");
         }
 
-        return new NameListSettings(site.Settings, files.DrainToImmutable(), downloads.DrainToImmutable())
-        {
-            Addresses = addresses ?? NetworkList.Empty,
-        };
+        return new NameListSettings(site.Settings, files.DrainToImmutable(), downloads.DrainToImmutable()) { Addresses = addresses };
     }
 
     /// <summary>Completes the lists with the settings of their sites and frontends.</summary>

@@ -9,6 +9,7 @@ public sealed class ListedNameKeyTests
     [InlineData("listed-addresses = [\"192.0.2.1\"]", "needs listed-names")]
     [InlineData("listed-names = [], https = off, listed-addresses = [\"192.0.2.1\"]", "https = on")]
     [InlineData("listed-names = [], listed-addresses = [a]", "must be an address")]
+    [InlineData("listed-names = [], listed-addresses = [AS13335]", "must be an address")]
     [InlineData("listed-names = [], certificate = internal", "needs certificates from a CA")]
     public void Key_that_would_not_apply_is_refused(string keys, string rule) => Assert.Contains(
         TestConfig.Text($"ha.sites.\"app.com\" {{ respond = 200, {keys} }}").Errors, error => error.Rule.Contains(rule));
