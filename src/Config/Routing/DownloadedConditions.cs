@@ -62,8 +62,25 @@ internal static class DownloadedConditions
         HttpCondition.Not not => not with { Part = Mark(not.Part, !blocks) },
         HttpCondition.FirstRequest { Test: { } test } first => first with { Test = Mark(test, blocks) },
         HttpCondition.Downloaded list when blocks => GuardMaps(list with { Use = Register(list.Use with { Blocks = true }) }, blocks),
+        HttpCondition.Text text when blocks && FindClientMap(text) is { } keys =>
+            new HttpCondition.All([new HttpCondition.Downloaded(Register(keys), new HttpCondition.Any([])), GuardMaps(text, blocks)]),
         _ => GuardMaps(condition, blocks),
     };
+
+    /// <summary>A test that needs the client's entry in a downloaded map blocks only its keys, and so can spare what a list does.</summary>
+    private static ListUse? FindClientMap(HttpCondition.Text test)
+    {
+        if (test is not { Subject: HttpSubject.Value, Name: "src", Converters.Length: > 0 })
+            return null;
+        var calls = TextFormat.SplitAtCommas(test.Converters);
+        if (RuleTokenizer.SplitCall(calls[0]) is not ("map_ip" or "map-ip", { } source))
+            return null;
+
+        // A default value, or a later converter, can also block the clients without an entry.
+        return ListSource.IsDownload(source) && !source.Contains(',') && calls.Skip(1).All(call => call is "lower" or "upper")
+            ? new ListUse(source, ListForm.Networks) { ReadsKeys = true, Blocks = true }
+            : null;
+    }
 
     /// <summary>A map without a copy yields its default value, which must not admit a client.</summary>
     private static HttpCondition GuardMaps(HttpCondition test, bool blocks)

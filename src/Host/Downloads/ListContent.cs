@@ -80,7 +80,7 @@ internal static class ListContent
         var (had, has) = (ConfigReadContext.CountEntries(before), ConfigReadContext.CountEntries(after));
         if (had >= MinGuardedEntries && has * 2 <= had)
             return $"its entries fall from {had} to {has}";
-        if (list.Uses.FirstOrDefault(use => use.HasAddresses) is not { } addresses)
+        if (list.Uses.FirstOrDefault(use => use.HasAddresses || use.IsMapOfAddresses) is not { } addresses)
             return null;
         var (old, next) = (CountAddresses(addresses, before), CountAddresses(addresses, after));
         if (next.V4 > MaxGrowth * Math.Max(old.V4, MinCounts.V4))
@@ -96,7 +96,7 @@ internal static class ListContent
         && rest[Ascii.Trim(rest)] is [] or [(byte)'"' or (byte)'{', ..];
 
     private static AddressCounts CountAddresses(ListUse use, byte[] lines) =>
-        NetworkLines.CountAddresses(use.ReadsKeys ? DownloadedFiles.ToKeys(lines) : lines);
+        NetworkLines.CountAddresses(use.ReadsKeys || use.IsMapOfAddresses ? DownloadedFiles.ToKeys(lines) : lines);
 
     private static void Validate(ListUse use, byte[] lines)
     {

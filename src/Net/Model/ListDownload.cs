@@ -79,6 +79,8 @@ public sealed record ListUse(string Source, ListForm Form)
 
     public bool HasAddresses => Form is ListForm.Networks or ListForm.AddressValues;
 
+    public bool IsMapOfAddresses => Form == ListForm.Map && Words[0].Split('(')[0] is ",map_ip" or ",map-ip";
+
     /// <summary>The name of the derived file.</summary>
     public string File => $"{Source} {Form} {ReadsKeys} {Blocks} {string.Join('\0', Words)}";
 

@@ -61,6 +61,8 @@ public sealed class ListContentTests
     [InlineData("{ path_reg -f @ }", "a\n(b\n", "line 2")]
     [InlineData("{ dst_port -f @ }", "80\nhttp\n", "line 2")]
     [InlineData("{ path,map(@) -m found }", "/a,/b\n", "comma")]
+    [InlineData("{ path,map_reg(@) -m found }", "a x\n(b y\n", "line 2")]
+    [InlineData("{ src,map_ip(@) -m found }", "192.0.2.1 x\nb y\n", "line 2")]
     public void Entries_must_suit_their_use(string condition, string lines, string reason) =>
         Assert.Contains(reason, ListContent.FindFault(ListOf(condition), Bytes(lines)));
 
@@ -79,6 +81,15 @@ public sealed class ListContentTests
         var change = ListContent.FindSuspiciousChange(ListOf("{ src -f @ }"), Bytes(Addresses(before)), Bytes(Addresses(after) + added));
 
         Assert.Equal(isSuspicious, change is not null);
+    }
+
+    [Fact]
+    public void Growth_of_a_map_of_addresses_is_suspicious()
+    {
+        var (list, before) = (ListOf("!{ src,map_ip(@) staff }"), Bytes("# offices\n192.0.2.0/24 staff\n"));
+
+        Assert.Null(ListContent.FindSuspiciousChange(list, before, Bytes("192.0.2.0/23\tstaff\n")));
+        Assert.Contains("IPv4 addresses", ListContent.FindSuspiciousChange(list, before, Bytes("0.0.0.0/0 staff\n")));
     }
 
     private static string Addresses(int count) => string.Concat(Enumerable.Range(0, count).Select(i => $"192.0.2.{i}\n"));

@@ -40,6 +40,16 @@ public sealed class DownloadedListTests : WorkerTest
         Assert.Equal("200", await StatusesAsync(Listed));
     }
 
+    [Fact]
+    public async Task Map_that_blocks_clients_spares_nodes_proxies_and_private_networks()
+    {
+        Configure(Entry + "ha.frontends.www.rules = [\"deny if { src,map_ip(list:x) bad }\"]");
+        Assert.Equal("503 503 200 200 200", await StatusesAsync(Listed, Honest, Node, OtherProxy, "10.0.0.1"));
+
+        await UpdateAsync("203.0.113.0/24 bad\n10.0.0.0/8 bad\n192.0.2.0/24 good\n");
+        Assert.Equal("403 200 200 200 200", await StatusesAsync(Listed, Honest, Node, OtherProxy, "10.0.0.1"));
+    }
+
     [Theory]
     [InlineData("ha.services.tcp.deny", "192.0.2.1", "127.0.0.1")]
     [InlineData("ha.services.tcp.allow", "127.0.0.1", "192.0.2.1")]
