@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using HaActors.Actors.ListedNames;
 using HaActors.Actors.Model;
@@ -31,7 +32,7 @@ internal sealed class NameCatalog
     private readonly Dictionary<string, NameListSettings> _listByHost;
     private readonly ILookup<string, NameClaim> _downloaded;
     private readonly Lazy<ReservedNames> _reserved;
-    private readonly Dictionary<string, (ListDownload List, byte[]? Content)> _copies = [];
+    private readonly ConcurrentDictionary<string, (ListDownload List, byte[]? Content)> _copies = [];
     private readonly Func<ListDownload, byte[]?> _readCopy;
 
     /// <param name="readCopy">Returns the copy of a downloaded list, or null. It returns the same array until the copy changes.</param>
@@ -39,14 +40,14 @@ internal sealed class NameCatalog
     {
         Settings = settings;
         _table = table;
-        _reserved = new(() => new ReservedNames(settings));
+        _reserved = new(() => new ReservedNames(settings, Read));
         _readCopy = readCopy;
         var lists = settings.NameLists.Select(list => list with { Addresses = Complete(list.Addresses) }).ToList();
         _listByHost = lists.SelectMany(list => list.Site.Hosts, (list, host) => (host, list)).ToDictionary();
         List<NameClaim> claims = [];
         foreach (var (list, download) in lists.SelectMany(list => list.Downloads, (list, download) => (list, download)))
         {
-            var parsed = HostNameText.ParseLines(InputFile.SplitLines(download.Title, Read(download)).Select(line => line.Text));
+            var parsed = HostNameText.ParseLines(InputFile.SplitLines(download.Title, Read(download.Source)).Select(line => line.Text));
             var claim = new NameClaim(Name: "", list.Site.Name, list, download.Title, Since: 0) { IsDownloaded = true };
             claims.AddRange(parsed.Names.Select(name => claim with { Name = name }));
             InvalidLines.AddRange(parsed.Invalid.Select(text => new InvalidLine(text, list.Site.Name, download.Title)));
@@ -58,7 +59,7 @@ internal sealed class NameCatalog
     public NodeConfiguration Settings { get; }
 
     /// <summary>True once a download has another copy.</summary>
-    public bool IsOutdated => _copies.Values.Any(copy => _readCopy(copy.List) != copy.Content);
+    public bool IsOutdated => _copies.Any(copy => _readCopy(copy.Value.List) != copy.Value.Content);
 
     /// <summary>Those of the downloads.</summary>
     public List<InvalidLine> InvalidLines { get; } = [];
@@ -100,14 +101,11 @@ internal sealed class NameCatalog
     private static string DescribeListed(NameClaim claim) => $"site {claim.Site} has listed it first";
 
     private NetworkList Complete(NetworkList addresses) =>
-        new([.. addresses.Parts, .. addresses.Downloads.Select(use => NetworkLines.ToNetworks(Read(use)).ToImmutableArray())]);
+        new([.. addresses.Parts, .. addresses.Downloads.Select(use => NetworkLines.ToNetworks(Read(use.Source)).ToImmutableArray())]);
 
-    private byte[] Read(ListUse use)
-    {
-        if (!_copies.ContainsKey(use.Source) && Settings.Downloads.FirstOrDefault(each => each.Sources.Contains(use.Source)) is { } list)
-            _copies[use.Source] = (list, _readCopy(list));
-        return _copies.GetValueOrDefault(use.Source).Content ?? [];
-    }
+    private byte[] Read(string source) => Settings.Downloads.FirstOrDefault(each => each.Sources.Contains(source)) is { } list
+        ? _copies.GetOrAdd(source, _ => (list, _readCopy(list))).Content ?? []
+        : [];
 
     private string NameOf(string site) => FindList(site)?.Site.Name ?? site;
 }

@@ -29,6 +29,29 @@ public sealed class NameSourceTests : NameTest
         Assert.Equal("a.shop.org", Update());
     }
 
+    [Theory]
+    [InlineData("%[hdr(host),lower,map(@FILE)]", "a.shop.org app", "b.org")]
+    [InlineData("%[host,map_end(list:x,app)]", ".shop.org app", "b.org")]
+    [InlineData("app if { hdr(host),lower,map(list:x) -m found }", "a.shop.org app", "b.org")]
+    [InlineData("app if { host -f list:x }", "*.shop.org", "b.org")]
+    [InlineData("%[hdr(x-tenant),map(list:x)]", "a.shop.org app", "a.shop.org b.org")]
+    public void Name_yields_to_the_maps_and_downloaded_lists_by_which_a_frontend_routes(string target, string line, string served)
+    {
+        Write(line);
+        var copy = File.ReadAllBytes(ListFile);
+        Node.Service.ReadCopy = _ => copy;
+        Configure(more: $$"""
+            ha.lists.x.url = "https://a.test/x"
+            ha.backends.app.servers.s1.address = "10.0.0.1:80"
+            ha.frontends.www { bind = "*:81", mode = http, rules = ["use-backend {{target.Replace("@FILE", ListFile)}}"] }
+            """);
+        Add("a.shop.org", "b.org");
+        Assert.Equal(served, Update());
+
+        copy = [.. "other.org\n"u8];
+        Assert.Equal(target.Contains("list:") ? "a.shop.org b.org" : served, Update());
+    }
+
     [Fact]
     public void Site_that_has_listed_a_name_first_keeps_it()
     {
