@@ -267,7 +267,8 @@ internal static class NodeActors
             .Receives<ClusterSnapshot>()
             .Receives<SettingsChanged>();
 
-        yield return new ChildSpec("diagnosis", settings => DiagnosisActor.Props(Replication(settings), services.DataPlane, active))
+        var listed = services.Certificates.Listed;
+        yield return new ChildSpec("diagnosis", settings => DiagnosisActor.Props(Replication(settings), services.DataPlane, active, listed))
             .Handles<IDiagnosisQuery>()
             .Receives<ClusterSnapshot>();
 

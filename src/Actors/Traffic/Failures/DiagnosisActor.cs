@@ -6,6 +6,7 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Replication;
 using HaActors.Actors.Traffic.Top;
+using HaActors.Net.Certificates;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
 
@@ -31,11 +32,11 @@ internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
     private long _activity;
     private int _idlePolls;
 
-    public DiagnosisActor(ReplicationContext context, IDataPlane plane, ActiveSettings settings)
+    public DiagnosisActor(ReplicationContext context, IDataPlane plane, ActiveSettings settings, ListedHosts listed)
         : base("failed requests", context)
     {
         (_table, _plane) = (new FailureTable(context.Node, context.Time), plane);
-        _top = new TopTables(settings, context.Time);
+        _top = new TopTables(settings, listed, context.Time);
         _phpMessages = new PhpMessageLog(context.Time);
         _waiting = new WaitingRequests(context.Time);
         _context = context;
@@ -49,8 +50,8 @@ internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
             .PipeTo(Sender, Self, steps => new DiagnosisMessages.Route(steps)));
     }
 
-    public static Props Props(ReplicationContext context, IDataPlane plane, ActiveSettings settings) =>
-        Akka.Actor.Props.Create(() => new DiagnosisActor(context, plane, settings));
+    public static Props Props(ReplicationContext context, IDataPlane plane, ActiveSettings settings, ListedHosts listed) =>
+        Akka.Actor.Props.Create(() => new DiagnosisActor(context, plane, settings, listed));
 
     protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Poll), new Poll(), TimeSpan.FromSeconds(1));
 

@@ -1,13 +1,14 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
+using HaActors.Net.Certificates;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Traffic.Top;
 
 /// <summary>This node's recent requests by path and by client. The names of a site count as one.</summary>
-internal sealed class TopTables(ActiveSettings settings, TimeProvider time)
+internal sealed class TopTables(ActiveSettings settings, ListedHosts listed, TimeProvider time)
 {
     private readonly TopWindow _paths = new(time);
     private readonly TopWindow _clients = new(time);
@@ -45,5 +46,5 @@ internal sealed class TopTables(ActiveSettings settings, TimeProvider time)
         return Rank(entries, query.Order);
     }
 
-    private string SiteOf(string host) => _sites.Find(host)?.Name ?? host;
+    private string SiteOf(string host) => listed.Find(host)?.Site ?? _sites.Find(host)?.Name ?? host;
 }

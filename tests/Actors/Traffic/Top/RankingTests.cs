@@ -2,6 +2,7 @@ using Akka.Actor;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Traffic.Top;
+using HaActors.Net.Certificates;
 using HaActors.Net.Traffic;
 using HaActors.Tests.Fakes;
 
@@ -16,9 +17,10 @@ public sealed class RankingTests : VirtualTimeTest
         Sites = [new(["shop.test", "www.shop.test"], false, []), new(["*.test"], false, [])],
     });
 
+    private readonly ListedHosts _listed = new();
     private readonly TopTables _tables;
 
-    public RankingTests() => _tables = new TopTables(_settings, Clock);
+    public RankingTests() => _tables = new TopTables(_settings, _listed, Clock);
 
     [Theory]
     [InlineData(TopOrder.Requests, "/busy /missing /failing /slow")]
@@ -42,6 +44,15 @@ public sealed class RankingTests : VirtualTimeTest
 
         Assert.Equal([Entry("shop.test", "/", 7), Entry("*.test", "/", 2), Entry("other", "/", 1)], _tables.Rank(Busiest).ToArray());
         Assert.Equal(Entry("shop.test", "/", 7), Assert.Single(_tables.Rank(Busiest with { Site = "www.shop.test" })));
+    }
+
+    [Fact]
+    public void Listed_names_count_for_their_site()
+    {
+        _listed.Change([new ListedHost("customer.org", "shop.test", "sites-http", null)], []);
+        AddPaths(Entry("shop.test", "/", 4), Entry("customer.org", "/", 3));
+
+        Assert.Equal(Entry("shop.test", "/", 7), Assert.Single(_tables.Rank(Busiest with { Site = "shop.test" })));
     }
 
     [Fact]
