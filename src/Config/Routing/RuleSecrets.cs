@@ -28,6 +28,9 @@ internal static partial class RuleSecrets
         return shown.Append(line[end..]).ToString();
     }
 
+    /// <summary>Hides only the queries in the URLs of lists and maps.</summary>
+    public static string HideListQueries(string text) => ListQueryPattern().Replace(text, Secrets.Hidden);
+
     /// <summary>
     /// Removes the credentials of a line from an error message about that line. The message may contain them because it quotes an invalid
     /// pattern.

@@ -39,6 +39,16 @@ public sealed class ListDownloadReaderTests
         Assert.DoesNotContain("12345", shown);
     }
 
+    [Fact]
+    public void Query_of_a_url_is_hidden_in_limits()
+    {
+        const string Limit = "over = \"%[src,map_ip(https://a.test/x?key=12345)] http-req-rate 9/1s\", then = deny";
+
+        var settings = TestConfig.ReadValid($"{Base}ha.frontends.www.limits.tier {{ {Limit} }}").Services;
+
+        Assert.Equal("%[src,map_ip(https://a.test/x?(hidden))] http-req-rate 9/1s", Assert.Single(settings.Frontends[0].Limits).Text);
+    }
+
     [Theory]
     [InlineData("deny if { src -f list:x }", true)]
     [InlineData("deny unless { src -f list:x }", false)]
