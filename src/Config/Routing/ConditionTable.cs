@@ -288,6 +288,9 @@ internal static class ConditionTable
         // An empty list file is valid and matches nothing, so that emptying the file does not make a reload fail.
         if (call is { HasFile: true, Values: [] })
             return new HttpCondition.Any([]);
+        // The result of a map is a text, whereas the entry of src compares networks.
+        if (call is { Keyword: "src", ReadsMap: true } && call.ParseValue() is { } mapped)
+            return mapped;
         return (call.HasTextOptions && !entry.Syntax.Contains(MatchSuffix) ? null : entry.Parse(call))
             ?? throw new FormatException(RuleErrors.FormatUsage(call.Word, entry));
     }
