@@ -11,7 +11,7 @@ internal static class NginxModules
         if (Shell.Try("nginx", "-V").Error.Split().Contains($"--with-{name}"))
             return "";
         var file = $"/usr/lib/nginx/modules/ngx_{name}_module.so";
-        Tools.EnsureInstalled(file, $"libnginx-mod-{name}");
+        Tools.EnsureInstalled(file, $"libnginx-mod-{name.Replace('_', '-')}");
         return $"load_module {file};";
     }
 }

@@ -12,6 +12,7 @@ using HaActors.Bench.Placement;
 using HaActors.Bench.Pool;
 using HaActors.Bench.Proxy;
 using HaActors.Bench.Relay;
+using HaActors.Bench.Scripts;
 using HaActors.Bench.Servers;
 using HaActors.Bench.Site;
 using HaActors.Bench.Soak;
@@ -60,6 +61,10 @@ try
                 return mail.Run(programs);
         case ["delivery"]:
             return DeliveryBench.Run(programs);
+        case ["scripts"]:
+            return ScriptBench.Run(programs, ScriptBench.DefaultRounds);
+        case ["scripts", "--rounds", var text] when int.TryParse(text, out var rounds) && rounds > 0:
+            return ScriptBench.Run(programs, rounds);
         case ["http3"]:
             return Http3Bench.Run(programs);
         case ["visitors"]:
@@ -100,6 +105,8 @@ try
                                                      calls, memory; SCENARIO filters by a part of the name (tcp, http, h2, tls, bbr, site,
                                                      cache, file, first, idle) or adds one ("2 cores", limit, steady); --latency adds runs
                                                      at a fixed rate; --from adds the version of that commit
+                  scripts [--rounds N]               the CPU time that three scripts add to a request, vs. HAProxy's Lua and njs, and the
+                                                     waits beside runaway scripts; needs HAProxy 3; status 1 if a target is missed
                   http3                              CPU time per request over HTTP/3, vs. Caddy and HAProxy; needs gtlsclient
                   visitors [--once]                  when a page is usable in Chromium on a slow link, vs. nginx, HAProxy and the first
                                                      caddy on PATH: three visits each, or one; status 1 if a target is missed

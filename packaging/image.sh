@@ -9,7 +9,7 @@ mirror=${HA_DEBIAN_ARCHIVE:-'\1'} options='check-valid-until=no signed-by=/usr/s
 backports="1s#.* \([^ ]*\) bookworm .*#deb [$options] $mirror bookworm-backports main#p"
 patiently "installing Debian" "$log" mmdebstrap --variant=essential --architectures="$architecture" \
     --include=libstdc++6,libssl3,libpcap0.8,iproute2,nftables,ca-certificates,passwd,curl,jq,bind9-dnsutils \
-    --include=libngtcp2-16,libnghttp3-9 \
+    --include=libngtcp2-16,libnghttp3-9,liblua5.4-0 \
     --setup-hook="sed -n '$backports' \"\$1/etc/apt/sources.list\" >\"\$1/etc/apt/sources.list.d/backports.list\"" \
     --dpkgopt='path-exclude=/usr/share/man/*' --dpkgopt='path-exclude=/usr/share/locale/*' \
     --customize-hook='chroot "$1" groupadd --system haactors' \

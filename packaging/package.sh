@@ -84,6 +84,7 @@ place 644 systemd/strict.conf usr/share/haactors/strict.conf
 for program in packaging/dns/*; do place 755 "$program" "usr/share/haactors/dns/${program##*/}"; done
 place 644 packaging/logrotate etc/logrotate.d/haactors
 place 644 packaging/example.conf etc/haactors/example.conf
+place 644 packaging/lua/haactors.lua usr/share/haactors/lua/haactors.lua
 place 644 packaging/completion usr/share/bash-completion/completions/haactors
 ln -s haactors "$tree/usr/share/bash-completion/completions/pbm"
 place 644 hocon/reference.conf usr/share/doc/haactors/reference.conf
@@ -120,7 +121,7 @@ rm -f "$artifacts"/package/haactors*"-$architecture.tar.gz"
 mkdir "$work/$whole"
 # SELinux labels a folder named bin as bin_t.
 cp -al "$files" "$work/$whole/bin"
-cp -r LICENSE ./*.md docs hocon systemd packaging/{completion,debian/copyright,dns,firewalld,logrotate,man,needrestart} "$work/$whole/"
+cp -r LICENSE ./*.md docs hocon systemd packaging/{completion,debian/copyright,dns,firewalld,logrotate,lua,man,needrestart} "$work/$whole/"
 tar --owner=0 --group=0 --mtime="@$SOURCE_DATE_EPOCH" --sort=name -C "$work" -czf "$tarball" "$whole"
 rm -rf "$work"
 for made in "$package" "$tarball"; do say "made ${made#"$root"/}, $(($(stat -c %s "$made") / 1000000)) MB"; done

@@ -3,7 +3,7 @@
 # None of these packages starts a service. A test whose program is missing skips itself and says why.
 install_quick() {
     need_debian "the tests" ip=iproute2 '/usr/lib/*/libpcap.so.0.8=libpcap0.8' nft=nftables conntrack=conntrack openssl=openssl \
-        /usr/lib/python3/dist-packages/hpack/__init__.py=python3-hpack || true
+        /usr/lib/python3/dist-packages/hpack/__init__.py=python3-hpack '/usr/lib/*/liblua5.4.so.0=liblua5.4-0' || true
 }
 
 install_full() {

@@ -43,7 +43,18 @@ internal sealed class Contender : IDisposable
     public static Contender StartHaActors(Workspace workspace, int cores = 1) =>
         StartNodes(workspace, workspace.Cluster, BenchNetwork.Vip, cores, Enum.GetValues<Service>());
 
-    /// <summary>Like <see cref="StartHaActors"/>, for the earlier version. Returns null if none takes part.</summary>
+    /// <summary>Starts the nodes with another configuration, which gets the endpoint of its only <see cref="Service"/>.</summary>
+    public static Contender StartHaActors(Workspace workspace, Func<IPEndPoint, string> configure) =>
+        StartNodes(workspace, workspace.Cluster, BenchNetwork.Vip, 1, [Service.Tcp], configure);
+
+    /// <summary>Starts any proxy. Its command gets the endpoint of its only <see cref="Service"/>.</summary>
+    public static Contender StartPeer(Workspace workspace, string name, Func<IPEndPoint, string[]> command)
+    {
+        var first = NextPeerEndpoint();
+        return StartPeer(workspace, name, first, 1, [Service.Tcp], command(first));
+    }
+
+    /// <summary>Like <see cref="StartHaActors(Workspace, int)"/>, for the earlier version. Returns null if none takes part.</summary>
     public static Contender? StartEarlier(Workspace workspace, int cores) => workspace.EarlierCluster is { } cluster
         ? StartNodes(
             workspace, cluster, BenchNetwork.EarlierVip, cores,
@@ -80,6 +91,10 @@ internal sealed class Contender : IDisposable
 
     public IPEndPoint EndpointOf(Service service) => new(_first.Address, _first.Port + (Name == RelayName ? 0 : (int)service));
 
+    /// <summary>Returns the same proxy, with its services at higher ports. The result needs no disposal.</summary>
+    public Contender AtPort(int offset) =>
+        new(Name, new(_first.Address, _first.Port + offset), _services, _process, () => { }) { Host = Host };
+
     /// <summary>The packets that the proxy's host has sent to clients and servers.</summary>
     public long ReadSentPackets() => BenchNetwork.ReadSentPackets(_process);
 
@@ -89,11 +104,12 @@ internal sealed class Contender : IDisposable
 
     private static Service[] AllServicesBut(params Service[] missing) => [.. Enum.GetValues<Service>().Except(missing)];
 
-    private static Contender StartNodes(Workspace workspace, LabCluster cluster, IPAddress vip, int cores, Service[] services)
+    private static Contender StartNodes(
+        Workspace workspace, LabCluster cluster, IPAddress vip, int cores, Service[] services, Func<IPEndPoint, string>? configure = null)
     {
         var first = new IPEndPoint(vip, _nextPort += 100);
         var owner = cluster.Nodes[0];
-        cluster.Configure(new ContenderConfigs(workspace, first, cores).FormatHaActors(cluster));
+        cluster.Configure(configure?.Invoke(first) ?? new ContenderConfigs(workspace, first, cores).FormatHaActors(cluster));
         foreach (var node in cluster.Nodes)
             node.Start("taskset", "-c", node == owner ? $"0-{cores - 1}" : Origin.OtherCpus);
         cluster.Await(

@@ -94,23 +94,27 @@ internal sealed record Scenario(string Name, Service Service, string Path = "/10
     /// <summary>
     /// The request headers besides Host: typical browser headers where the proxy reads them, and none for the other scenarios.
     /// </summary>
-    public string[] Headers => Service is not (Service.Site or Service.CompressedFiles or Service.List)
-        ? []
-        :
-        [
-            "user-agent: Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Safari/537.36",
-            "accept: text/html,application/xhtml+xml,application/xml;q=0.9,image/avif,image/webp,image/apng,*/*;q=0.8",
-            "accept-encoding: gzip, deflate, br, zstd",
-            "accept-language: en-US,en;q=0.9",
-            "referer: https://bench.test/products/list?page=2",
-            "sec-ch-ua: \"Chromium\";v=\"140\", \"Not=A?Brand\";v=\"24\"",
-            "sec-ch-ua-mobile: ?0",
-            "sec-ch-ua-platform: \"Linux\"",
-            "sec-fetch-dest: document",
-            "sec-fetch-mode: navigate",
-            "sec-fetch-site: same-origin",
-            $"cookie: server=s1; theme=dark; session={new string('a', 160)}",
-        ];
+    public string[] Headers
+    {
+        get => field ?? (Service is Service.Site or Service.CompressedFiles or Service.List ? BrowserHeaders : []);
+        init;
+    }
+
+    private static string[] BrowserHeaders =>
+    [
+        "user-agent: Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Safari/537.36",
+        "accept: text/html,application/xhtml+xml,application/xml;q=0.9,image/avif,image/webp,image/apng,*/*;q=0.8",
+        "accept-encoding: gzip, deflate, br, zstd",
+        "accept-language: en-US,en;q=0.9",
+        "referer: https://bench.test/products/list?page=2",
+        "sec-ch-ua: \"Chromium\";v=\"140\", \"Not=A?Brand\";v=\"24\"",
+        "sec-ch-ua-mobile: ?0",
+        "sec-ch-ua-platform: \"Linux\"",
+        "sec-fetch-dest: document",
+        "sec-fetch-mode: navigate",
+        "sec-fetch-site: same-origin",
+        $"cookie: server=s1; theme=dark; session={new string('a', 160)}",
+    ];
 
     private static Scenario[] WithEachCongestionControl(Scenario scenario) =>
     [

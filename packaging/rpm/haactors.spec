@@ -14,7 +14,7 @@ AutoReqProv: no
 Requires: glibc >= 2.34, libgcc, libstdc++, libxcrypt, libpcap, iproute, libssl.so.3()(64bit)
 Requires(pre): grep
 Requires(posttrans): coreutils, sed, shadow-utils
-Recommends: nftables, ca-certificates
+Recommends: nftables, ca-certificates, lua-libs
 
 %description
 HaActors keeps web sites, mail and databases reachable. Its nodes share virtual

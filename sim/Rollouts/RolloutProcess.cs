@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using HaActors.Actors.Messages;
 using HaActors.Config;
 using HaActors.Host.Commands;
@@ -5,6 +6,8 @@ using HaActors.Host.Revisions;
 using HaActors.Host.Rollout;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
 using HaActors.Sim.Time;
 
 namespace HaActors.Sim.Rollouts;
@@ -88,6 +91,11 @@ internal sealed class RolloutProcess : IRolloutNetwork, IRolloutNode
 
     public async Task<WatchedServices> WatchAsync(NodeConfiguration settings, IReadOnlySet<string> changed) =>
         new(await GetServiceStatesAsync(settings), new Dictionary<string, WatchedMonitor>());
+
+    public Task<ImmutableArray<ScriptCounters>> ReadScriptsAsync() => Task.FromResult(ImmutableArray<ScriptCounters>.Empty);
+
+    public Task<ImmutableArray<ExampleResult>> TestScriptsAsync(ImmutableArray<ScriptEntry> scripts) =>
+        Task.FromResult(ImmutableArray<ExampleResult>.Empty);
 
     public Task<IEnumerable<string>> PredictMovesAsync(NodeConfiguration next) => Task.FromResult(Enumerable.Empty<string>());
 

@@ -59,6 +59,9 @@ internal sealed class ConfigReadContext
     /// <summary>The entries of <c>ha.userlists</c>, to which rules refer.</summary>
     public Dictionary<string, UserList> UserLists { get; set; } = [];
 
+    /// <summary>The entries of <c>ha.scripts</c>, to which rules refer.</summary>
+    public Dictionary<string, ScriptEntry> Scripts { get; set; } = [];
+
     /// <summary>The routes of sites, by the name of their backend.</summary>
     public Dictionary<string, RouteSettings> Routes { get; } = [];
 

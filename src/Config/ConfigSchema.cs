@@ -50,6 +50,10 @@ internal static class ConfigSchema
 
     public static readonly EntryKind Lists = new("lists", "ha") { DefaultsKey = "list-defaults", DefiningKeys = ["url"] };
 
+    public static readonly EntryKind Scripts = new("scripts", "ha") { IsCopiedWhole = true };
+
+    public static readonly EntryKind ScriptExamples = new("examples", "ha.scripts.*") { IsCopiedWhole = true };
+
     public static readonly EntryKind ApiTokens =
         new("tokens", "ha.admin.http") { PublicKeys = ["level", "sites", "services"], AllowsDuplicates = true };
 
@@ -61,7 +65,7 @@ internal static class ConfigSchema
     public static readonly EntryKind[] Entries =
     [
         Vips, Tracks, Providers, Sites, Paths, Routes, Services, Frontends, Limits, AcmeCertificates, ClientAuth, Backends, Servers,
-        UserLists, Lists, ApiTokens, AlertTargets, ProxyGroups,
+        UserLists, Lists, ApiTokens, AlertTargets, Scripts, ScriptExamples, ProxyGroups,
     ];
 
     /// <summary>The blocks that describe one machine. They are local, and never part of a revision.</summary>
@@ -88,8 +92,9 @@ internal static class ConfigSchema
         path is not ["ha", "cluster", "seeds"] && Array.Exists(RestartKeys, pattern => pattern.Covers(path));
 
     /// <summary>True if the key decides which clients or requests are admitted.</summary>
-    public static bool ControlsAccess(string[] path) => path is not ["ha", "vips", ..]
-        && (path is ["ha", "clients" or "userlists" or "lists", ..] or [.., "acls", _] or [.., "limits", _, _] or [.., "connection-rules"]
+    public static bool ControlsAccess(string[] path) => path is not (["ha", "vips", ..] or [.., "check" or "check-defaults", "script"])
+        && (path is ["ha", "clients" or "scripts" or "userlists" or "lists", ..] or [.., "acls", _]
+            or [.., "limits", _, _] or [.., "connection-rules"]
             || SiteKeys.Find(path[^1])?.Has(KeyTraits.Access) == true
             || path is ["ha", "sites" or "site-defaults", ..] and ([.., "jwt", _] or [.., "jwt", "claims", _]));
 
@@ -111,6 +116,8 @@ internal static class ConfigSchema
             TypeOf(key) is KeyType.List or KeyType.Set && ReferenceConf.Tree.Find(["ha", "site-defaults", key]) is null,
         ["ha", "alerts", "targets", _, "mail" or "program" or "sites"] => true,
         ["ha", "lists", _, "select" or "headers"] => true,
+        ["ha", "scripts", _, "backends"] or ["ha", "scripts", _, "lists", _] => true,
+        ["ha", "scripts", _, "examples", _, "expect" or "headers" or "response-headers"] => true,
         ["ha", "vips", _, "routes" or "rules"] => true,
         ["ha", "services", _, "to" or "backup" or "listen" or "certificate"] => true,
         _ => false,

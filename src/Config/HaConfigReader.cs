@@ -293,6 +293,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         {
             Placement = PlacementReader.Read(ha.GetSection("placement")),
             Tracks = TrackReader.Read(ha),
+            Scripts = [.. ha.Reading.Scripts.Values],
             Clients = NetworkListReader.Read(ha.GetSection("clients")),
             Replication = ReplicationReader.Read(ha.GetSection("replication")),
         };
@@ -329,6 +330,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         };
         // Already read, with the sites and services.
         ha.Find("userlists");
+        ha.Find("scripts");
         ha.Find("sites");
         ha.Find("site-defaults");
         ha.Find("services");

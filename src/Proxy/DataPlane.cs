@@ -28,7 +28,6 @@ using HaActors.Proxy.Relay;
 using HaActors.Proxy.Rules;
 using HaActors.Proxy.Stick;
 using HaActors.Proxy.Supervision;
-using HaActors.Proxy.Tracing;
 
 namespace HaActors.Proxy;
 
@@ -103,6 +102,7 @@ public sealed partial class DataPlane : IDisposable
         Spool = factory.Spool;
         _files = factory.Files;
         _listings = factory.Listings;
+        _scripts = factory.Scripts;
         _loops = new LoopGroup([.. Enumerable.Range(0, count).Select(factory.Create)]);
         _pools = new PoolRegistry(_loops, _caches, _stick, Certificates);
         _frontends = new FrontendRegistry(_loops, _budget, Certificates, factory.Limits);
@@ -200,6 +200,7 @@ public sealed partial class DataPlane : IDisposable
             List<Action<EventLoop>> changes = [];
             _pools.Activate(configuration.Pools, next, changes);
             next.Commits.ForEach(commit => commit());
+            _scripts.Activate(configuration.ListScripts());
             _frontends.Switch(binds, changes);
         }
     }
@@ -370,19 +371,6 @@ public sealed partial class DataPlane : IDisposable
         }
     }
 
-    public ImmutableArray<RouteStep> TraceRoute(RouteQuery query)
-    {
-        lock (_lock)
-        {
-            if (_disposed || _frontends.Find(query.Frontend, loop: 0) is not { } frontend)
-                return [new RouteStep("result", $"The connection is refused, because frontend {query.Frontend} is not open.")];
-            // Run the trace as a task, so that an exception reaches the caller instead of stopping the event loop.
-            var trace = new Task<ImmutableArray<RouteStep>>(new RouteTracer(Loops[0], frontend, query).Trace);
-            Loops[0].Post(_ => trace.RunSynchronously(TaskScheduler.Default));
-            return trace.WaitAsync(LoopGroup.ChangeTimeout).GetAwaiter().GetResult();
-        }
-    }
-
     public void ResetPeaks()
     {
         lock (_lock)
@@ -418,6 +406,7 @@ public sealed partial class DataPlane : IDisposable
                 Resources = ReadResources(),
                 Http2Violations = _violations.Read(),
                 OverdueListings = _listings.FindOverdue(),
+                Scripts = _scripts.ReadCounters(),
                 Pipes = Loops.Sum(loop => loop.Memory.HeldPipes),
             };
         }

@@ -22,6 +22,7 @@ using HaActors.Proxy.Messages;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Relay;
 using HaActors.Proxy.Rules;
+using HaActors.Proxy.Scripts;
 using HaActors.Proxy.Stages;
 using HaActors.Proxy.Tcp;
 
@@ -47,6 +48,8 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
 
     public GeoIpTables GeoIp { get; } = new();
 
+    public ScriptRegistry Scripts { get; } = new();
+
     public FaultQueue Faults { get; init; } = new();
 
     public BrokerClient? Broker { get; init; }
@@ -70,9 +73,11 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
         loop.Layers.Add(new PasswordChecks(loop));
         loop.Layers.Add(new TokenChecks(loop, KeySets));
         loop.Layers.Add(new StreamAccess());
+        loop.Layers.Add(new ScriptWorkspace(loop, Scripts));
         loop.Layers.Add(new RuleEnvironment(loop.Memory, RouteRules.Source)
         {
             Rates = Limits.Tracked,
+            Layers = loop.Layers,
             GeoIp = new GeoIpLookup(GeoIp),
             GetBackend = name => loop.Backends.Get(name),
             IsNodeStopping = () => loop.Frontends.IsNodeStopping,

@@ -105,6 +105,7 @@ public sealed record NodeTimings
     public NodeTimings WithIdleIntervals(NodeConfiguration settings) => this with
     {
         StickInterval = settings.Backends.Any(backend => backend.Balancing.Stick is not null) ? StickInterval : ReportInterval,
-        LimitInterval = settings.Frontends.Any(frontend => !frontend.Limits.IsEmpty) ? LimitInterval : ReportInterval,
+        LimitInterval = settings.Frontends.Any(frontend => !frontend.Limits.IsEmpty)
+            || settings.Scripts.Any(entry => !entry.Script.Counters.IsEmpty) ? LimitInterval : ReportInterval,
     };
 }

@@ -15,6 +15,7 @@ internal static partial class KeyExamples
         ["backends"] = "{ app { servers = [\"10.0.0.21:8080\"] } }",
         ["servers"] = "{ s1 { address = \"10.0.0.21:8080\" } }",
         ["userlists"] = "{ staff { file = \"/etc/haactors/htpasswd\" } }",
+        ["scripts"] = "{ signed { file = \"/etc/haactors/signed.lua\" } }",
         ["limits"] = "{ crowd { over = \"src conn-rate 20/10s\", then = reject } }",
         ["paths"] = "{ \"/api\" { to = \"10.0.0.31:8080\" } }",
         ["routes"] = "{ beta { if = \"{ cookie(beta) yes }\", to = \"10.0.0.31:8080\" } }",

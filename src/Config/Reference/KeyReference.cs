@@ -73,7 +73,8 @@ internal static partial class KeyReference
         @"^(?<indent> *)(?<key>[\w.-]+) \((?:(?<required>required)|optional)\):(?<text>.*(?:\n\k<indent> .*)*)", RegexOptions.Multiline)]
     private static partial Regex DescribedKeyPattern();
 
-    [GeneratedRegex(@"\b(vips|track|services|frontends|backends|servers|providers|userlists|tokens|targets|limits|client-auth)\.[^.]+")]
+    [GeneratedRegex(
+        @"\b(vips|track|services|frontends|backends|servers|providers|userlists|tokens|targets|limits|client-auth|scripts)\.[^.]+")]
     private static partial Regex NamedEntryPattern();
 
     [GeneratedRegex(@"^.*\b(?:(?<1>vip|frontend|backend|server|service|track)s?\.NAME|(?<1>check))\.")]

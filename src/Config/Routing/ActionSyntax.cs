@@ -50,6 +50,9 @@ internal sealed partial record ActionSyntax(string[] Words, RuleKind Kind, Confi
         return text;
     }
 
+    public ScriptSettings FindScript(string name) => Reading!.Scripts.GetValueOrDefault(name)?.Script
+        ?? throw new FormatException($"{name}: must be a name in ha.scripts{RuleErrors.SuggestKeyword(name, Reading.Scripts.Keys)}");
+
     public string ValidateQuery(string text)
     {
         var literal = TextFormat.Parse(ValidateTemplate(text)).Literal;

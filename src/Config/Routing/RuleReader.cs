@@ -88,6 +88,8 @@ internal static class RuleReader
         var action = new ActionSyntax([.. words[..at].Select(RuleTokenizer.TextOf)], kind, section.Reading, line.Path).Parse();
         if (isAlways && action.Has(ActionTraits.Responds))
             throw new FormatException("always: not available with return or deny; error-files replaces the node's own error pages");
+        if (isAlways && action.Script is not null)
+            throw new FormatException("always: not available with script; call ha.add_response_header in on_request");
         var rule = new HttpRule(null, action)
         {
             Description = RuleSecrets.Hide(line.Path, line.Text, onlyKnownSecrets: false),

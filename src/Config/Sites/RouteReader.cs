@@ -24,7 +24,7 @@ internal sealed partial class RouteReader(
            select (key.Name.Split('.'), key.Guard),
     ];
 
-    public bool Responds => Target is not null || block.Find("rules") is not null;
+    public bool Responds => Target is not null || (block.Find("rules") ?? block.Find("script")) is not null;
 
     public PathKey Path => path;
 
@@ -373,5 +373,5 @@ internal sealed partial class RouteReader(
 
     // Rules add up, so that a path's own rule does not remove the site's login.
     private IEnumerable<ConfigScalar> InheritList(string key, Section defaults) =>
-        (parent?.InheritList(key, defaults) ?? defaults.GetList(key)).Union(section.GetList(key));
+        (parent?.InheritList(key, defaults) ?? SiteScripts.ListRules(defaults, key)).Union(SiteScripts.ListRules(section, key));
 }

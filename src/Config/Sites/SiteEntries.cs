@@ -1,4 +1,5 @@
 using HaActors.Config.Routing;
+using HaActors.Config.Scripts;
 using HaActors.Config.Syntax;
 using HaActors.Net.Model;
 using HaActors.Proxy.Actions;
@@ -22,6 +23,7 @@ internal sealed class SiteEntries(ConfigObject ha, List<Site> sites, ConfigReadC
     {
         var section = new Section(reading, root, ReferenceConf.Tree).GetSection("ha");
         reading.UserLists = UserListReader.Read(section);
+        reading.Scripts = ScriptEntryReader.ReadAll(section);
         var earlierErrors = reading.Errors.Length;
         sites = SiteReader.Read(section);
         if (root.Find("ha") is not ConfigObject ha)

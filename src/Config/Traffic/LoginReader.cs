@@ -1,4 +1,6 @@
+using HaActors.Config.Routing;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 
 namespace HaActors.Config.Traffic;
 
@@ -36,8 +38,22 @@ internal static class LoginReader
             UsesStartTls = section.GetBool("starttls"),
             AllowsPlaintext = section.GetBool("allow-plaintext"),
             TrustsNetwork = section.GetBool("trusted-network"),
+            Script = ReadScript(section, protocol),
         };
         section.RejectUnknownKeys();
         return protocol == Choice.None ? null : settings;
+    }
+
+    private static HttpRule? ReadScript(Section section, Choice protocol)
+    {
+        if (section.GetScalar("script") is not { Text.Length: > 0 } name)
+            return null;
+        return RuleErrors.ParseOrReport(section.Reading, name, () =>
+        {
+            if (protocol is Choice.None or Choice.Lmtp)
+                throw new FormatException("needs login.protocol = imap or pop3");
+            var script = new ActionSyntax([], RuleKind.Connection, section.Reading).FindScript(name.Text);
+            return new HttpRule(null, ScriptAction.Create(script, RuleKind.Connection, ScriptHandler.OnLogin));
+        });
     }
 }

@@ -63,9 +63,9 @@ internal sealed class LoginValidator(ConfigValidationContext context)
             context.Fail($"{path}.defer-accept", "true", $"{greetsFirst}: the node greets before the client sends");
         if (!frontend.ServerNames.IsEmpty)
             context.Fail($"{path}.server-names", "…", $"{greetsFirst}: the user's name selects the server");
-        if (frontend.ConnectionRules.Any(rule => rule.Action.Has(ActionTraits.SelectsBackend)))
+        if (frontend.ConnectionRules.Any(rule => rule.Action.ListBackends().Any() || rule.Action.Has(ActionTraits.SelectsBackend)))
             context.Fail($"{path}.connection-rules", "use-backend", $"{greetsFirst}: the user's name selects the server");
-        if (frontend.ConnectionRules.Any(rule => TestsFirstBytes(rule.When, startsWithTls: hasTls && !login.UsesStartTls)))
+        if (frontend.ConnectionRules.Any(rule => TestsFirstBytes(rule, startsWithTls: hasTls && !login.UsesStartTls)))
             context.Fail($"{path}.connection-rules", "…", $"{greetsFirst}: a rule tests data that clients send only after the greeting");
     }
 
@@ -82,10 +82,10 @@ internal sealed class LoginValidator(ConfigValidationContext context)
             context.Fail($"{path}.login.protocol", "lmtp", "has no login, so connection-rules needs \"reject unless { src NETWORK }\"");
     }
 
-    private static bool TestsFirstBytes(HttpCondition? condition, bool startsWithTls)
+    private static bool TestsFirstBytes(HttpRule rule, bool startsWithTls)
     {
-        var leaves = condition?.Leaves ?? [];
-        var testsClientHello = leaves.Any(leaf =>
+        var leaves = rule.When?.Leaves ?? [];
+        var testsClientHello = rule.Action.Has(ActionTraits.ReadsServerName) || leaves.Any(leaf =>
             leaf is HttpCondition.Text { Subject: HttpSubject.ServerName or HttpSubject.Alpn } or HttpCondition.FirstBytes);
         return leaves.Any(leaf => leaf is HttpCondition.Content) || (testsClientHello && !startsWithTls);
     }

@@ -53,6 +53,7 @@ internal sealed class CommandCatalog(TextWriter output, TextWriter errors, strin
             Shortcut("reload", "config", "reload", "reload: Reads the configuration and its files again"),
             new("explain", () => ExplainCommand.Create(output, errors), "explain KEY: Describes a configuration key"),
             new("expand", () => _local.CreateExpand()),
+            new("script", () => new ScriptCommand(output, errors).Create()),
             Group("config")),
         new(
             "Monitor",

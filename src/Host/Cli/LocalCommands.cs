@@ -95,6 +95,20 @@ internal sealed class LocalCommands(TextWriter output, TextWriter errors)
         return command;
     }
 
+    public static Command CreateWithFile(string name, string description, Func<string, ParseResult, int> run)
+    {
+        var config = CommonOptions.CreateConfig();
+        var file = new Argument<string?>("FILE") { Description = "The same as --config FILE.", Arity = ArgumentArity.ZeroOrOne };
+        var command = new Command(name, description) { file, config };
+        command.Validators.Add(parsed =>
+        {
+            if (parsed.GetValue(file) is not null && parsed.GetResult(config) is { Tokens.Count: > 0 })
+                parsed.AddError("Give the file either by position or with --config.");
+        });
+        command.SetAction(parsed => run(parsed.GetValue(file) ?? parsed.GetRequiredValue(config), parsed));
+        return command;
+    }
+
     /// <summary>Returns null after reporting that the input is empty or too long.</summary>
     private ConfigText? ReadInput()
     {
@@ -107,19 +121,5 @@ internal sealed class LocalCommands(TextWriter output, TextWriter errors)
             errors.WriteLine(e.Message);
             return null;
         }
-    }
-
-    private static Command CreateWithFile(string name, string description, Func<string, ParseResult, int> run)
-    {
-        var config = CommonOptions.CreateConfig();
-        var file = new Argument<string?>("FILE") { Description = "The same as --config FILE.", Arity = ArgumentArity.ZeroOrOne };
-        var command = new Command(name, description) { file, config };
-        command.Validators.Add(parsed =>
-        {
-            if (parsed.GetValue(file) is not null && parsed.GetResult(config) is { Tokens.Count: > 0 })
-                parsed.AddError("Give the file either by position or with --config.");
-        });
-        command.SetAction(parsed => run(parsed.GetValue(file) ?? parsed.GetRequiredValue(config), parsed));
-        return command;
     }
 }

@@ -52,8 +52,12 @@ internal static class EmptyListReports
         {
             if (rule.Action.AdmitsNobody)
                 return true;
-            if (rule.Action.Has(ActionTraits.Blocks) && (rule.When is null ? hasEmptyException : ExemptsNobody(rule.When)))
+            if (rule.Action.Has(ActionTraits.Blocks) && rule.Action.Script is null
+                && (rule.When is null ? hasEmptyException : ExemptsNobody(rule.When)))
+            {
                 return true;
+            }
+
             if (!rule.Action.Has(ActionTraits.Exempts))
                 continue;
             if (!MatchesNobody(rule.When))

@@ -62,11 +62,13 @@ internal sealed partial class ProxySupervisor(ILogger logger) : IDisposable
         var slots = new SlotMonitor(problems);
         var rooms = new WaitingRoomMonitor(problems);
         var listings = new ListingMonitor(problems);
+        var scripts = new ScriptMonitor(problems, logger);
         var check = () =>
         {
             monitor.Check();
             slots.Check(proxy.Counters);
             listings.Check(proxy.Counters);
+            scripts.Check(proxy.Counters);
             rooms.Check(proxy.Counters, proxy.Configuration);
         };
         jobs.Start(_stop.Task, new BackgroundJob("proxy", ProxyMonitor.Interval, check) { WaitsFirst = true });

@@ -96,6 +96,9 @@ internal static partial class FileKinds
             return FileKind.UserMap;
         if (key is "allow" or "allowed" or "trusted-proxies" or "accept-proxy-from")
             return FileKind.AllowList;
+        // Only the script knows whether their entries admit or refuse clients.
+        if (value.Path.Split('.') is ["ha", "scripts", _, "maps" or "lists", _])
+            return FileKind.SecretList;
         if (key is "client-ca" or "ca-file")
             return FileKind.Authorities;
         return key is "deny" or "banned" ? FileKind.List : FileKind.Opaque;

@@ -1,5 +1,8 @@
+using System.Collections.Immutable;
 using HaActors.Host.Revisions;
 using HaActors.Net.Model;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Host.Rollout;
 
@@ -24,6 +27,12 @@ internal interface IRolloutNode
     /// <summary>Like <see cref="GetServiceStatesAsync"/>, but returns the monitors separately.</summary>
     /// <param name="changed">The monitored sites that a rollout has changed. Their visitors may fail during a silence.</param>
     Task<WatchedServices> WatchAsync(NodeConfiguration settings, IReadOnlySet<string> changed);
+
+    /// <summary>Returns the counters of the scripts, including their latest calls.</summary>
+    Task<ImmutableArray<ScriptCounters>> ReadScriptsAsync();
+
+    /// <summary>Runs the examples of scripts.</summary>
+    Task<ImmutableArray<ExampleResult>> TestScriptsAsync(ImmutableArray<ScriptEntry> scripts);
 
     /// <summary>Describes each VIP that would change its owner under the new settings.</summary>
     Task<IEnumerable<string>> PredictMovesAsync(NodeConfiguration next);

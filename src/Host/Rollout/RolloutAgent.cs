@@ -275,6 +275,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
             RevisionException.ThrowIfAny(await reloader.Downloads.LoadNewAsync(next.Settings.Services));
         trial.Downloads = next.Settings.Services.Downloads;
         RevisionException.ThrowIfAny(await reloader.LoadNewKeysAsync(next.Settings.Services));
+        await ScriptTrial.RunExamplesAsync(node, current, next.Settings.Services);
         trial.Differences = FormatDiff(next);
         trial.MailClosures = await PredictClosuresAsync(next);
         trial.Served =
@@ -288,12 +289,14 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         var previous = reloader.Current.Services;
         var passing = await FindPassingMonitorsAsync(previous);
         RevisionException.ThrowIfAny(await reloader.Downloads.LoadNewAsync(previous with { Downloads = trial.Downloads }));
+        var scripts = previous.Scripts.IsEmpty ? [] : await node.ReadScriptsAsync();
         trial.Before = reloader.Loaded;
         if (reloader.Lists is { HasChanges: true } access)
             trial.ListChanges = await access.RunAsync(lists => lists.Hold());
         reloader.Loader.TrialBundle = trial.Bundle;
         EnsureSuccess(await reloader.ReloadAsync(Follower.SourceOf(trial.Bundle)));
         trial.Monitors = new MonitorTrial(previous, reloader.Current.Services, passing);
+        trial.Scripts = reloader.Current.Services.Scripts.IsEmpty ? null : new ScriptTrial(reloader.Current.Services, scripts);
     }
 
     // A rollback discards the results too, and a script may try again before there are new ones.
@@ -310,6 +313,8 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
 
     private async Task<RolloutResponse> ObserveAsync(PendingRollout trial, bool ignoresRejections)
     {
+        if (trial.Scripts?.FindFailure(await node.ReadScriptsAsync()) is { } failure)
+            return new() { State = ServiceState.Down, Text = failure };
         var monitors = trial.Monitors;
         var now = await node.WatchAsync(reloader.Current.Services, monitors?.Changed ?? []);
         trial.Unwatched = monitors?.ListWaiting(now.Monitors) ?? [];
@@ -406,6 +411,9 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
 
         /// <summary>Null until this node runs the rollout's configuration.</summary>
         public MonitorTrial? Monitors { get; set; }
+
+        /// <summary>Null unless this node runs the rollout's configuration, and that has scripts.</summary>
+        public ScriptTrial? Scripts { get; set; }
 
         /// <summary>The latest result of <see cref="MonitorTrial.ListWaiting"/>.</summary>
         public List<string> Unwatched { get; set; } = [];

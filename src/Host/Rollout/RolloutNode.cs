@@ -1,10 +1,15 @@
+using System.Collections.Immutable;
 using HaActors.Actors;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Host.Commands;
 using HaActors.Host.Revisions;
+using HaActors.Net.Files;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Host.Rollout;
 
@@ -35,6 +40,23 @@ internal sealed class RolloutNode(GuardianLink guardian, NodeServices services) 
 
     public async Task<WatchedServices> WatchAsync(NodeConfiguration settings, IReadOnlySet<string> changed) =>
         ServiceStates.Watch(settings, await GetServiceAsync(), new(services.Alerts.Read().Values, services.Alerts.Now), changed);
+
+    public async Task<ImmutableArray<ScriptCounters>> ReadScriptsAsync()
+    {
+        await Task.WhenAny(services.DataPlane.RefreshCountersAsync(), Task.Delay(CountTimeout));
+        return services.DataPlane.Counters.Scripts ?? [];
+    }
+
+    // The worker runs them, because the node itself has no sandbox.
+    public Task<ImmutableArray<ExampleResult>> TestScriptsAsync(ImmutableArray<ScriptEntry> scripts)
+    {
+        var maps = FileSnapshot.Record(() =>
+        {
+            foreach (var map in scripts.SelectMany(entry => entry.Script.Maps))
+                TextFormat.Parse($"%[src,map({map.File})]");
+        });
+        return services.DataPlane.AskAsync(new ProxyQuery.TestScripts(scripts, maps.Contents));
+    }
 
     public async Task<IEnumerable<string>> PredictMovesAsync(NodeConfiguration next)
     {

@@ -19,7 +19,7 @@ internal sealed class SavedRates
     private readonly LimitRegistry _copy = new();
 
     /// <param name="tracked">See <see cref="RateTableRegistry.ListTables"/>.</param>
-    public void Configure(ProxyConfiguration configuration, List<LimitSettings> tracked)
+    public void Configure(ProxyConfiguration configuration, List<(string Frontend, LimitSettings Limit)> tracked)
     {
         foreach (var frontend in configuration.Frontends)
             _copy.UpdateLimits(frontend.Name, frontend.Limits.RemoveAll(limit => limit.Count == LimitCount.OpenConnections));

@@ -24,7 +24,7 @@ internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> c
     private static readonly TimeSpan RefusalsTimeout = TimeSpan.FromSeconds(1);
 
     private volatile Dictionary<string, ImmutableArray<LimitSettings>> _settings = [];
-    private volatile List<LimitSettings> _tracked = [];
+    private volatile List<(string Frontend, LimitSettings Limit)> _tracked = [];
     private ImmutableArray<LimitRefusals> _refusals = [];
     private long _busyUntil;
     private long _sweepAt;
@@ -74,7 +74,7 @@ internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> c
     public async Task<List<(string Frontend, LimitSettings Limit)>> SweepCountsAsync() =>
     [
         .. from name in (await control.RunAsync(Sweep)).Distinct()
-           let limit = name.Frontend == LimitCountBatch.Tracked ? _tracked.Find(table => table.Name == name.Limit) : Find(name)
+           let limit = Find(name) ?? _tracked.Find(table => table.Frontend == name.Frontend && table.Limit.Name == name.Limit).Limit
            where limit is not null
            select (name.Frontend, limit),
     ];

@@ -89,7 +89,7 @@ internal static class HaproxyKeywords
         NoEffect("global", "harden.reject-privileged-ports.tcp off", "The default."),
         Changed("global", "harden.reject-privileged-ports.* *", "clients may use source ports below 1024. A firewall can refuse them."),
         Changed("global", "maxconnrate|maxsessrate|maxsslrate *", "new connections are accepted at any rate. Set maxconn or limits."),
-        Changed("global", "lua-* ...", $"Lua is not supported. For the usual replacements, see {ImportCommand.ScriptGuide}"),
+        Changed("global", "lua-* ...", $"HAProxy's Lua scripts do not run. To rewrite them, see {ImportCommand.ScriptGuide}"),
         Lost("*", "fcgi-app|use-fcgi-app *, proto fcgi", "For PHP, write a site with root and php. See docs/web/php.md."),
         Changed("*", "resolvers *", "names are resolved by the system's name servers. "
             + "Add this section's name servers to /etc/resolv.conf."),

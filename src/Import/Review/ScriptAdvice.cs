@@ -32,7 +32,7 @@ internal static class ScriptAdvice
     {
         _ when Mentions(call, "auth", "jwt", "login") => "The rule forward-auth queries a login service, such as Authelia, without Lua.",
         _ when Mentions(call, "acme") => "A node obtains certificates by ACME itself, without Lua.",
-        _ => "Rules or forward-auth replace many Lua scripts.",
+        _ => "Rewrite it as an entry of ha.scripts, or replace it with rules or forward-auth.",
     };
 
     private static bool Mentions(string call, params string[] topics) =>

@@ -27,6 +27,15 @@ public enum ActionTraits
     /// <summary>It selects a backend or a route, so an exemption does not skip it.</summary>
     SelectsBackend = 64,
     RewritesPath = 128,
+
+    /// <summary>It changes messages although it is a guard.</summary>
+    Edits = 256,
+
+    /// <summary>It decides by the path itself, whatever its rule's condition is.</summary>
+    ReadsPath = 512,
+
+    /// <summary>It needs the ClientHello of a connection.</summary>
+    ReadsServerName = 1024,
 }
 
 /// <summary>The kinds of credentials that logins verify.</summary>
@@ -64,6 +73,9 @@ public abstract record HttpAction
 
     /// <summary>The header that it sets or removes, so that servers must not get the client's; otherwise null.</summary>
     public virtual string? ReplacedHeader => null;
+
+    /// <summary>The script that it calls, or null.</summary>
+    public virtual ScriptSettings? Script => null;
 
     /// <summary>True if it has any of the traits.</summary>
     public bool Has(ActionTraits traits) => (Traits & traits) != 0;

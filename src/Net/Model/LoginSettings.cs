@@ -24,4 +24,7 @@ public sealed record LoginSettings(LoginProtocol Protocol)
 
     /// <summary>For LMTP, the characters that begin the tag of an address.</summary>
     public string RecipientDelimiters { get; init; } = "";
+
+    /// <summary>The rule whose script may refuse a login; null for none.</summary>
+    public HttpRule? Script { get; init; }
 }

@@ -58,6 +58,9 @@ public sealed record NodeConfiguration(
     /// <summary>The <c>ha.sites</c> entries. Their frontends and backends are among the others.</summary>
     public ImmutableArray<SiteSettings> Sites { get; init; } = [];
 
+    /// <summary>The <c>ha.scripts</c> entries, including those that no rule calls.</summary>
+    public ImmutableArray<ScriptEntry> Scripts { get; init; } = [];
+
     /// <summary>One for each site that has <c>listed-names</c>.</summary>
     public ImmutableArray<NameListSettings> NameLists { get; init; } = [];
 }

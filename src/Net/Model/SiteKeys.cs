@@ -40,6 +40,7 @@ public static class SiteKeys
         new("rate-limit-counts", Value, Anywhere, PerRequest),
         new("rules", List, Anywhere, AddsUp, Access),
         new("response-rules", List, Anywhere, AddsUp),
+        new("script", List, Anywhere, AddsUp, Access),
         new("headers", Headers, Anywhere, PerRequest),
         new("cors", Block, Anywhere, PerRequest),
         new("log", Value, Anywhere, PerRequest),

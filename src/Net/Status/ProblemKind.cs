@@ -45,6 +45,9 @@ public enum ProblemKind
     /// <summary>The listing of a folder is overdue. Subject: the folder's path. The node still serves.</summary>
     Listing,
 
+    /// <summary>A script has failed within the last minute. Subject: its name.</summary>
+    Script,
+
     /// <summary>The node has no keys for the tokens of a source, so its clients get 503. Subject: the source's URL.</summary>
     JwtKeys,
 

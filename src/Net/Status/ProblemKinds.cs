@@ -86,6 +86,7 @@ public static class ProblemKinds
         },
         new(ProblemKind.JwtKeys) { BlocksClients = true },
         new(ProblemKind.JwtDownload) { Timing = AlertTiming.Slow },
+        new(ProblemKind.Script, "errors") { PublicText = "a script fails. The node's log has its file and line." },
         new(ProblemKind.DiscoveryEmpty, "discovery show", SubjectKind.Backend) { BlocksClients = true },
         new(ProblemKind.Discovery, "discovery show", SubjectKind.Backend),
         new(ProblemKind.CheckLogin, "health show", SubjectKind.Backend),

@@ -182,5 +182,8 @@ public sealed record DataPlaneCounters(
 
     /// <summary>The paths of the folders whose listing is overdue. Null if there are none.</summary>
     public ImmutableArray<string>? OverdueListings { get; init; }
+
+    /// <summary>Null if no rule has a script.</summary>
+    public ImmutableArray<ScriptCounters>? Scripts { get; init; }
 }
 

@@ -20,6 +20,15 @@ public sealed record ProxyConfiguration(
 
     public IEnumerable<FrontendSettings> Listening() => Frontends.Where(frontend => !Closed.Contains(frontend.Name));
 
+    /// <summary>Lists the scripts that rules and logins call.</summary>
+    public IEnumerable<ScriptSettings> ListScripts()
+    {
+        var http = Frontends.Select(frontend => frontend.Http).OfType<HttpRuleSettings>().Concat(Pools.Values.Select(pool => pool.Http));
+        return http.SelectMany(settings => settings.Rules.Concat(settings.ResponseRules))
+            .Concat(Frontends.SelectMany(frontend => frontend.ConnectionRules.Append(frontend.Login?.Script)))
+            .Select(rule => rule?.Action.Script).OfType<ScriptSettings>().DistinctBy(script => script.Name);
+    }
+
     /// <summary>True if both configurations have this frontend, with the same endpoints in the same data plane.</summary>
     public bool HasSameEndpoints(string frontend, ProxyConfiguration other) =>
         Find(frontend) is { } own

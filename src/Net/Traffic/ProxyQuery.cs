@@ -20,6 +20,7 @@ public abstract record ProxyQuery<T> : ProxyQuery
 [JsonDerivedType(typeof(ReadClientCounts), nameof(ReadClientCounts))]
 [JsonDerivedType(typeof(TakeFailures), nameof(TakeFailures))]
 [JsonDerivedType(typeof(TakeTopSample), nameof(TakeTopSample))]
+[JsonDerivedType(typeof(TestScripts), nameof(TestScripts))]
 [JsonDerivedType(typeof(TraceRoute), nameof(TraceRoute))]
 public abstract record ProxyQuery
 {
@@ -67,6 +68,15 @@ public abstract record ProxyQuery
     public sealed record TakeTopSample : ProxyQuery<TopSample>
     {
         public override TopSample CreateFallback() => TopSample.Empty;
+    }
+
+    /// <summary>Runs the examples of scripts, which need not be in the active configuration.</summary>
+    /// <param name="Maps">The contents of their map files, by path.</param>
+    public sealed record TestScripts(ImmutableArray<ScriptEntry> Scripts, Dictionary<string, byte[]> Maps)
+        : ProxyQuery<ImmutableArray<ExampleResult>>
+    {
+        public override ImmutableArray<ExampleResult> CreateFallback() =>
+            [new ExampleResult("", "", [], ["The worker has not run the examples of the scripts. The node's log has the reason."])];
     }
 
     /// <summary>Determines the route of a request without sending it.</summary>

@@ -9,6 +9,8 @@ public interface IActionSyntax
 {
     string[] Arguments { get; }
 
+    RuleKind Kind { get; }
+
     /// <summary>Validates a text with variables for a header or the request line.</summary>
     string ValidateTemplate(string text, bool hasGroups = false);
 
@@ -40,6 +42,9 @@ public interface IActionSyntax
 
     /// <summary>Returns a list of <c>ha.userlists</c>, or reads a password file like <see cref="ReadFile"/>.</summary>
     UserList ReadUsers(string name);
+
+    /// <summary>Returns an entry of <c>ha.scripts</c>.</summary>
+    ScriptSettings FindScript(string name);
 
     /// <summary>The error for a word that is not one of a few choices.</summary>
     FormatException UnexpectedWord(string word, params string[] choices);

@@ -31,6 +31,7 @@ namespace HaActors.Proxy.Actions;
 [JsonDerivedType(typeof(SetVariableAction), nameof(SetVariableAction))]
 [JsonDerivedType(typeof(TrackSourceAction), nameof(TrackSourceAction))]
 [JsonDerivedType(typeof(TrackKeyAction), nameof(TrackKeyAction))]
+[JsonDerivedType(typeof(ScriptAction), nameof(ScriptAction))]
 [JsonDerivedType(typeof(RejectAction), nameof(RejectAction))]
 public abstract record RuleAction : HttpAction, IRuleAction
 {

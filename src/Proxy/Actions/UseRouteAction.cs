@@ -22,21 +22,12 @@ public sealed record UseRouteAction(string Name) : RuleAction
 
     public override TextFormat ParseText() => TextFormat.Parse(Name);
 
-    /// <summary>For any action of a site's rules. An unknown name selects the servers of the site or path.</summary>
-    internal static void Select(RequestContext request, scoped ReadOnlySpan<byte> name)
-    {
-        if (name.IsEmpty || request.Paths.HasRouteName)
-            return;
-        request.Paths.HasRouteName = true;
-        request.Paths.NamedRoute = request.BackendRules?.Routes?.Find(name);
-    }
-
     private protected override CompiledAction Compile(HttpRule rule, RuleEnvironment environment) =>
         CompiledAction.Edit((Format: ParseText(), Buffer: environment.ActionBuffer), static (state, _, scoped in message) =>
         {
             var name = new HeadWriter(state.Buffer);
             state.Format.Write(ref name, message, form: UriForm.Normalized);
             if (message.State is RequestContext request)
-                Select(request, name.Overflowed ? "?"u8 : name.Written);
+                RouteNames.Select(request, name.Overflowed ? "?"u8 : name.Written);
         });
 }

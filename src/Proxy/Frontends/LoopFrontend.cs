@@ -28,6 +28,7 @@ internal sealed class LoopFrontend
         Backend = loop.Backends.Get(settings.Backend);
         Http = settings.Http is null ? null : new HttpFrontend(settings.Http, loop, settings.Name, runtime.Latest?.Http);
         Rules = ConnectionRules.Create(settings, loop.Rules);
+        LoginScript = settings.Login?.Script is { } script ? loop.Rules.Compile(script).Compiled : null;
         ServerNames = settings.ServerNames.IsEmpty
             ? null
             : new ServerNameTable([.. settings.ServerNames.Select(rule => (rule.Name, loop.Backends.Get(rule.Backend)))]);
@@ -94,6 +95,9 @@ internal sealed class LoopFrontend
     /// <summary>The connection rules, or null.</summary>
     public ConnectionRules? Rules { get; private set; }
 
+    /// <summary>The action of <see cref="LoginSettings.Script"/>, or null.</summary>
+    public CompiledAction? LoginScript { get; private set; }
+
     /// <summary>The per-client limits.</summary>
     public ClientLimits Limits { get; private set; }
 
@@ -124,6 +128,7 @@ internal sealed class LoopFrontend
         Backends = [];
         Tls = null;
         Rules = null;
+        LoginScript = null;
         ServerNames = null;
         Limits = ClientLimits.None;
     }

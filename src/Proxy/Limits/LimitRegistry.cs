@@ -58,9 +58,9 @@ public sealed class LimitRegistry
 
     public bool TryMergeCounts(LimitCountBatch batch)
     {
-        IEnumerable<RateTable> tables;
+        var tables = Tracked.Active.Where(table => table.Frontend == batch.Frontend);
         lock (_lock)
-            tables = batch.IsTracked ? Tracked.Active : _counting.GetValueOrDefault(batch.Frontend, []).Select(table => table.Rates);
+            tables = tables.Concat(_counting.GetValueOrDefault(batch.Frontend, []).Select(table => table.Rates));
 
         var rates = tables.FirstOrDefault(table => table.Name == batch.Limit && table.Rule == batch.Rule);
         rates?.Merge(batch, GetNowMs());

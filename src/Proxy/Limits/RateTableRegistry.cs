@@ -8,7 +8,7 @@ namespace HaActors.Proxy.Limits;
 internal sealed class RateTableRegistry
 {
     // Weak, so that a table is freed with the last rule that uses it.
-    private readonly Dictionary<(string Name, TimeSpan? Period, bool HasHashes), WeakReference> _tables = [];
+    private readonly Dictionary<(string Frontend, string Name, TimeSpan? Period, bool HasHashes), WeakReference> _tables = [];
 
     /// <summary>The tables in which the active configuration counts.</summary>
     public RateTable[] Active { get; private set; } = [];
@@ -24,8 +24,8 @@ internal sealed class RateTableRegistry
         };
     }
 
-    /// <summary>Lists the tables in which a configuration's rules count, each with the largest size that a rule gives it.</summary>
-    public static List<LimitSettings> ListTables(ProxyConfiguration configuration)
+    /// <summary>Lists the tables in which a configuration's rules and scripts count, each with the largest size that it is given.</summary>
+    public static List<(string Frontend, LimitSettings Limit)> ListTables(ProxyConfiguration configuration)
     {
         var all = configuration.Frontends.SelectMany(frontend => frontend.ConnectionRules.Concat(frontend.Http?.Rules ?? []))
             .Concat(configuration.Pools.Values.SelectMany(pool => pool.Http.Rules))
@@ -34,27 +34,45 @@ internal sealed class RateTableRegistry
         [
             .. from rule in all
                group rule.Size by (rule.Table, rule.Period, rule.HasHashes) into sizes
-               select Describe(sizes.Key.Table, sizes.Key.Period, sizes.Key.HasHashes, sizes.Max()),
+               select (LimitCountBatch.Tracked, Describe(sizes.Key.Table, sizes.Key.Period, sizes.Key.HasHashes, sizes.Max())),
+            .. from script in configuration.ListScripts()
+               from counter in script.Counters
+               select (LimitCountBatch.Scripted, Describe(script, counter)),
         ];
     }
 
-    public void Activate(List<LimitSettings> tables)
+    public void Activate(List<(string Frontend, LimitSettings Limit)> tables)
     {
-        Active = [.. tables.Select(table => GetRates(table.Name, table.Period, table.Key.On == StickKey.Text))];
-        foreach (var (rates, settings) in Active.Zip(tables))
+        Active = [.. tables.Select(table => GetRates(table.Frontend, table.Limit))];
+        foreach (var (rates, (_, settings)) in Active.Zip(tables))
             rates.Resize(settings.Size, Environment.TickCount64);
     }
 
-    public RateTable GetRates(string name, TimeSpan period, bool hasHashes = false) => GetOrAdd(
-        (name, period, hasHashes),
-        () => new RateTable(LimitCountBatch.Tracked, Describe(name, period, hasHashes))
-        {
-            Connections = hasHashes ? null : GetConnectionCounts(name),
-        });
+    public RateTable GetRates(string name, TimeSpan period, bool hasHashes = false) =>
+        GetRates(LimitCountBatch.Tracked, Describe(name, period, hasHashes));
 
-    public OpenConnections GetConnectionCounts(string name) => GetOrAdd((name, null, false), () => new OpenConnections());
+    /// <summary>Unlike the table of a rule, that of a script has the counts of all nodes.</summary>
+    public RateTable GetRates(ScriptSettings script, ScriptCounter counter) =>
+        GetRates(LimitCountBatch.Scripted, Describe(script, counter));
 
-    private T GetOrAdd<T>((string Name, TimeSpan? Period, bool HasHashes) key, Func<T> create)
+    public OpenConnections GetConnectionCounts(string name) =>
+        GetOrAdd((LimitCountBatch.Tracked, name, null, false), () => new OpenConnections());
+
+    private static LimitSettings Describe(ScriptSettings script, ScriptCounter counter) =>
+        Describe($"{script.Name}.counters.{counter.Name}", counter.Period, hasHashes: true, counter.Size);
+
+    private RateTable GetRates(string frontend, LimitSettings table)
+    {
+        var hasHashes = table.Key.On == StickKey.Text;
+        return GetOrAdd(
+            (frontend, table.Name, table.Period, hasHashes),
+            () => new RateTable(frontend, table with { Size = LimitSettings.DefaultSize })
+            {
+                Connections = hasHashes ? null : GetConnectionCounts(table.Name),
+            });
+    }
+
+    private T GetOrAdd<T>((string Frontend, string Name, TimeSpan? Period, bool HasHashes) key, Func<T> create)
     {
         lock (_tables)
         {

@@ -70,8 +70,8 @@ internal sealed class ListingFilter
     }
 
     /// <summary>An action that edits the request may copy the path into a header that a guard tests.</summary>
-    private static bool MayDependOnPath(HttpRule rule) =>
-        !(rule.Action.Refuses || rule.Action.Has(ActionTraits.Exempts) || rule.Action.Counter is not null)
+    private static bool MayDependOnPath(HttpRule rule) => rule.Action.Script is not null
+        || !(rule.Action.Refuses || rule.Action.Has(ActionTraits.Exempts) || rule.Action.Counter is not null)
         || rule.When?.Leaves.Any(leaf => leaf is not (HttpCondition.Rate or HttpCondition.TrackedRate) && GuardCondition.ReadsPath(leaf))
             == true;
 

@@ -29,7 +29,7 @@ internal struct RequestId
         return _value;
     }
 
-    private static Guid ToVersion4(Span<byte> bytes)
+    public static Guid ToVersion4(Span<byte> bytes)
     {
         (bytes[6], bytes[8]) = ((byte)((bytes[6] & 0x0F) | 0x40), (byte)((bytes[8] & 0x3F) | 0x80));
         return new Guid(bytes, bigEndian: true);

@@ -98,6 +98,9 @@ internal abstract class ClientDialogue(Credentials credentials)
     /// <summary>Writes the reply to a login that the node could not bring to a server. Clients keep their password after it.</summary>
     public abstract void WriteTemporaryFailure(ref HeadWriter reply);
 
+    /// <summary>Refuses a login without blaming the password.</summary>
+    public abstract void WriteRefusal(ref HeadWriter reply);
+
     /// <summary>Writes the last line before the node closes the connection.</summary>
     public abstract void WriteClosing(ReadOnlySpan<byte> reason, ref HeadWriter reply);
 

@@ -11,6 +11,8 @@ internal sealed class ImapDialogue(Credentials credentials) : ClientDialogue(cre
     public override void WriteTemporaryFailure(ref HeadWriter reply) =>
         Reply(Status.No, "[UNAVAILABLE] The mail server is temporarily unavailable. Try again later."u8, ref reply);
 
+    public override void WriteRefusal(ref HeadWriter reply) => Reply(Status.No, "[CONTACTADMIN] This login is not permitted."u8, ref reply);
+
     public override void WriteClosing(ReadOnlySpan<byte> reason, ref HeadWriter reply)
     {
         reply.Add("* BYE "u8);

@@ -8,6 +8,8 @@ internal sealed class Pop3Dialogue(Credentials credentials) : ClientDialogue(cre
     public override void WriteTemporaryFailure(ref HeadWriter reply) =>
         Reply(Status.No, "[SYS/TEMP] The mail server is temporarily unavailable. Try again later."u8, ref reply);
 
+    public override void WriteRefusal(ref HeadWriter reply) => Reply(Status.No, "[SYS/PERM] This login is not permitted."u8, ref reply);
+
     public override void WriteClosing(ReadOnlySpan<byte> reason, ref HeadWriter reply) => Reply(Status.No, reason, ref reply);
 
     protected override void Greet(ref HeadWriter reply) => Reply(Status.Ok, "Ready."u8, ref reply);

@@ -40,6 +40,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     private MessageChanges? _responseChanges;
     private RequestCounts? _counts;
     private TrackedRates? _tracked;
+    private ScriptMemory? _scripts;
 
     public LoopMemory Memory => loop.Memory;
 
@@ -172,6 +173,8 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
 
     /// <summary>Header lines that are added to the final response, whether a server or the proxy sends it.</summary>
     public FieldLines ResponseHeaders { get; } = new(loop.Rules);
+
+    public ScriptMemory Scripts => _scripts ??= new();
 
     /// <summary>Header lines that replace those of a static fallback after all rules. An empty value removes a header.</summary>
     public FieldLines FallbackHeaders { get; } = new(loop.Rules);
@@ -459,6 +462,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         ChangesIfAny?.Clear();
         _tracked?.Clear();
         ReplacedServer = null;
+        _scripts?.Clear();
         ResponseHeaders.Clear();
         FallbackHeaders.Clear();
         HasLogin = false;

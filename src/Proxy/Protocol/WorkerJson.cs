@@ -31,6 +31,7 @@ namespace HaActors.Proxy.Protocol;
 [JsonSerializable(typeof(DataPlaneCounters))]
 [JsonSerializable(typeof(ImmutableArray<CanaryCounts>))]
 [JsonSerializable(typeof(ImmutableArray<ClientCount>))]
+[JsonSerializable(typeof(ImmutableArray<ExampleResult>))]
 [JsonSerializable(typeof(ImmutableArray<FailureCount>))]
 [JsonSerializable(typeof(ImmutableArray<LimitCountBatch>))]
 [JsonSerializable(typeof(ImmutableArray<LimitName>))]

@@ -36,6 +36,14 @@ internal abstract class CompiledAction
     /// <summary>Applies a connection rule. Returns false to reset the connection.</summary>
     public virtual bool Admits(scoped in MessageView connection, ref IRuleBackend? backend) => false;
 
+    /// <summary>Applies a connection rule that is a guard to an open connection. Does not count it again.</summary>
+    public virtual bool StillAdmits(scoped in MessageView connection) => false;
+
+    /// <summary>Decides about a mail login. Returns null after an error.</summary>
+    /// <param name="user">The owner of the mailbox.</param>
+    /// <param name="name">The user whose password is sent.</param>
+    public virtual bool? AdmitsLogin(scoped in MessageView connection, ReadOnlySpan<byte> user, ReadOnlySpan<byte> name) => false;
+
     private sealed class Editor<T>(T state, MessageEdit<T> edit) : CompiledAction
     {
         public override bool TryApply(MessageChanges changes, scoped in MessageView message, ref RuleCursor cursor)

@@ -7,6 +7,9 @@ internal sealed class CompiledRule
 {
     private readonly IndirectGuard? _indirectGuard;
 
+    // For a guard that also sets variables or selects backends.
+    private readonly CompiledCondition? _allReadings;
+
     public CompiledRule(HttpRule rule, RuleEnvironment environment)
         : this(rule, environment, CreateGeoIpGuard(rule, environment))
     {
@@ -24,12 +27,14 @@ internal sealed class CompiledRule
             When = decidesAccess
                 ? GuardCondition.Compile(when, environment, Action.Has(ActionTraits.Exempts), isLimit: Action.Counter is not null)
                 : CompiledCondition.Compile(when, environment);
-            if (Action.Has(ActionTraits.SetsVariable | ActionTraits.SelectsBackend) && GuardCondition.ReadsPath(when))
+            if (Action.Has(ActionTraits.Edits) && GuardCondition.ReadsPath(when))
+                _allReadings = GuardCondition.Compile(when, environment, isException: true);
+            else if (Action.Has(ActionTraits.SetsVariable | ActionTraits.SelectsBackend) && GuardCondition.ReadsPath(when))
                 _indirectGuard = new IndirectGuard(when, When, environment);
         }
 
-        ReadsPath = decidesAccess && GuardCondition.ReadsPath(rule.When);
-        GuardsPath = ReadsPath && GuardCondition.ReadsPath(rule.When, TestRole.Guard);
+        ReadsPath = Action.Has(ActionTraits.ReadsPath) || (decidesAccess && GuardCondition.ReadsPath(rule.When));
+        GuardsPath = Action.Has(ActionTraits.ReadsPath) || (ReadsPath && GuardCondition.ReadsPath(rule.When, TestRole.Guard));
         Compiled = ((IRuleAction)Action).Compile(rule, environment);
         Lists = environment.Lists;
     }
@@ -68,8 +73,9 @@ internal sealed class CompiledRule
     {
         if (_indirectGuard is not null)
             return _indirectGuard.Matches(message, out isDisputed);
-        isDisputed = false;
-        return When is null || When.Evaluate(message);
+        var matches = When is null || When.Evaluate(message);
+        isDisputed = matches && _allReadings?.Evaluate(message) == false;
+        return matches;
     }
 
     private static GeoIpGuard? CreateGeoIpGuard(HttpRule rule, RuleEnvironment environment)

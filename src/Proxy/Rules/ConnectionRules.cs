@@ -25,6 +25,7 @@ internal sealed class ConnectionRules
         if (all.OfType<HttpCondition.Content>().ToArray() is [_, ..] content)
             Inspector = new ContentInspector(content, environment.InspectedRequest);
         NeedsServerName = (Inspector is not null && !HasDeferredRules)
+            || frontend.ConnectionRules.Any(rule => rule.Action.Has(ActionTraits.ReadsServerName))
             || all.Any(leaf =>
                 leaf is HttpCondition.Text { Subject: HttpSubject.ServerName or HttpSubject.Alpn } or HttpCondition.FirstBytes)
             || frontend.ConnectionRules.SelectMany(rule => rule.When?.WithLists() ?? [])
@@ -66,7 +67,9 @@ internal sealed class ConnectionRules
         var view = new MessageView(default, null!, null, 0, client, null);
         foreach (var rule in _rules)
         {
-            if ((rule.IsGuard || rule.Action.Has(ActionTraits.Exempts)) && rule.When?.Evaluate(view) != false)
+            if (!(rule.IsGuard || rule.Action.Has(ActionTraits.Exempts)) || rule.When?.Evaluate(view) == false)
+                continue;
+            if (!rule.IsGuard || !rule.Compiled.StillAdmits(view))
                 return !rule.IsGuard;
         }
 

@@ -25,9 +25,7 @@ internal sealed class EntryRules
         RequestHeaders = new([.. route.RequestHeaders.Select(environment.Routes.ToRule)], environment, seesChanges: true);
         OwnRequestHeaders = new([.. own.RequestHeaders.Select(environment.Routes.ToRule)], environment, seesChanges: true);
         SiteRules = Select((phase, _) => phase is RoutePhase.InheritedRules or RoutePhase.OwnRules);
-        Edits = Select((phase, rule) => rule.Action.Has(ActionTraits.Exempts | ActionTraits.SetsVariable)
-            ? phase is RoutePhase.InheritedRules or RoutePhase.OwnRules
-            : phase == RoutePhase.OwnRules && !rule.DecidesAccess);
+        Edits = Select(IsEdit, RulePart.Edits);
         Target = Select((phase, _) => phase >= RoutePhase.Target);
         OwnHeaders = SiteHeaders.CreateIfAny(own.Headers);
         SiteResponseRules = whole.ResponseRules.Where(i => i < own.SiteResponseRuleCount);
@@ -35,11 +33,17 @@ internal sealed class EntryRules
         BackendResponseRules = whole.ResponseRules.Where(i => i >= own.SiteResponseRuleCount);
         ReachesServers = route.Target == RouteTarget.Servers;
 
-        RuleSet Select(Func<RoutePhase, HttpRule, bool> isKept) => whole.Rules.Where(i => isKept(rules[i].Phase, rules[i].Rule));
+        RuleSet Select(Func<RoutePhase, HttpRule, bool> isKept, RulePart part = RulePart.Whole) =>
+            whole.Rules.Where(i => isKept(rules[i].Phase, rules[i].Rule), part);
+
+        static bool IsEdit(RoutePhase phase, HttpRule rule) => rule.Action.Has(ActionTraits.Exempts | ActionTraits.SetsVariable)
+            ? phase is RoutePhase.InheritedRules or RoutePhase.OwnRules
+            : phase == RoutePhase.OwnRules && (!rule.DecidesAccess || rule.Action.Has(ActionTraits.Edits));
 
         // An earlier rule may admit the request, or set a variable.
-        RuleSet SelectGuards(RoutePhase last) => Select((phase, rule) =>
-            (phase is RoutePhase.InheritedRules or RoutePhase.OwnRules || phase == last) && rule.DecidesAccess);
+        RuleSet SelectGuards(RoutePhase last) => Select(
+            (phase, rule) => (phase is RoutePhase.InheritedRules or RoutePhase.OwnRules || phase == last) && rule.DecidesAccess,
+            RulePart.Guards);
     }
 
     public OwnKeys Keys { get; }

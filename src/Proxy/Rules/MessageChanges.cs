@@ -8,7 +8,7 @@ namespace HaActors.Proxy.Rules;
 /// The changes that rules have made to one message. Later rules see them, and they are applied when the message is forwarded.
 /// They are kept in pooled buffers until <see cref="Clear"/>.
 /// </summary>
-internal sealed class MessageChanges(RuleEnvironment environment)
+internal sealed partial class MessageChanges(RuleEnvironment environment)
 {
     private PooledBuffer _target;
     private int _pathLength;

@@ -49,6 +49,9 @@ internal readonly ref struct MessageView(
 
     public Disputes? Disputes => changes?.Disputes;
 
+    /// <summary>The header lines that rules have added, as far as this view has them.</summary>
+    public ReadOnlySpan<byte> AddedHeaders => (changes?.Headers ?? Identity) is { } added ? added.All : default;
+
     /// <summary>The name that a basic-auth rule has verified, or empty.</summary>
     public ReadOnlySpan<byte> User => State?.User;
 

@@ -81,6 +81,20 @@ internal sealed class ReservedHeaders(IEnumerable<string> names, IEnumerable<str
         return IsOtherSpelling(name, _exactOnly);
     }
 
+    /// <summary>True if a server may take two names for the same header.</summary>
+    public static bool IsSameName(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other)
+    {
+        if (one.Length != other.Length)
+            return false;
+        for (var i = 0; i < one.Length; i++)
+        {
+            if (NormalizeCharacter(one[i]) != NormalizeCharacter(other[i]))
+                return false;
+        }
+
+        return true;
+    }
+
     private static bool IsOtherSpelling(ReadOnlySpan<byte> name, string[] headers)
     {
         foreach (var exact in headers)

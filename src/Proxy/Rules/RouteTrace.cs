@@ -12,6 +12,9 @@ internal sealed class RouteTrace
     /// <summary>True if only the result counts, as for the entries of a listing. The request is then within all rates and limits.</summary>
     public bool IsPreview { get; init; }
 
+    /// <summary>Supplies the time and the counts for scripts; null to use the real ones.</summary>
+    public ScriptExample? Example { get; set; }
+
     public void Add(string step, string text)
     {
         if (!IsPreview)

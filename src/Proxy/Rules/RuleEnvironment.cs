@@ -28,6 +28,9 @@ internal sealed class RuleEnvironment(LoopMemory memory, RouteRuleSource routes)
     /// <summary>Returns a backend of the configuration that is being compiled.</summary>
     public required Func<string, IRuleBackend> GetBackend { get; init; }
 
+    /// <summary>Those of the loop, for actions that have state of their own.</summary>
+    public LayerStates Layers { get; init; } = new();
+
     public required Func<bool> IsNodeStopping { get; init; }
 
     /// <summary>Scratch buffer for the output of converters while a condition is evaluated.</summary>

@@ -13,6 +13,7 @@ internal static class RuleMaps
     public static void Read(FrontendSettings frontend, List<MapUse>? found = null)
     {
         Read([.. frontend.ConnectionRules, .. frontend.Http?.Rules ?? [], .. frontend.Http?.ResponseRules ?? []], found);
+        Read(frontend.Login?.Script is { } script ? [script] : [], found);
         foreach (var condition in frontend.Limits.Select(limit => limit.When).Append(frontend.Http?.MonitorFail))
             Read(condition, found);
         foreach (var limit in frontend.Limits.Where(limit => limit.Key.On == StickKey.Text))

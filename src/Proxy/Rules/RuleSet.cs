@@ -36,7 +36,9 @@ internal sealed class RuleSet
     public RuleTraits Traits { get; }
 
     /// <summary>The rules that take part in the decision about access.</summary>
-    public RuleSet Guards => field ??= Where(i => _rules[i].Source.DecidesAccess);
+    public RuleSet Guards => field ??= Where(i => _rules[i].Source.DecidesAccess, RulePart.Guards);
+
+    private RulePart Part { get; init; }
 
     /// <summary>Compares the text, because each path has its own compiled copy of the rules that it inherits.</summary>
     public bool Contains(CompiledRule rule)
@@ -53,8 +55,8 @@ internal sealed class RuleSet
     public bool Any(Predicate<CompiledRule> matches) => Array.Exists(_rules, matches);
 
     /// <summary>Returns the rules at some positions, without compiling them again.</summary>
-    public RuleSet Where(Func<int, bool> isKept) =>
-        _rules.Where((_, i) => isKept(i)).ToArray() is [_, ..] kept ? new(kept, _seesChanges) : Empty;
+    public RuleSet Where(Func<int, bool> isKept, RulePart part = RulePart.Whole) =>
+        _rules.Where((_, i) => isKept(i)).ToArray() is [_, ..] kept ? new(kept, _seesChanges) { Part = part } : Empty;
 
     /// <summary>Returns the changes that conditions and templates may see, or null.</summary>
     public MessageChanges? VisibleChanges(MessageChanges changes) => _seesChanges ? changes : null;
@@ -66,6 +68,7 @@ internal sealed class RuleSet
     /// <returns>The first rule that the caller must perform, because it responds or authenticates; null after the last rule.</returns>
     public CompiledRule? Apply(MessageChanges changes, scoped in MessageView message, ref RuleCursor cursor)
     {
+        cursor.Part = Part;
         for (var i = _index.FindNextRule(cursor.Next, message); i < _rules.Length; i = _index.FindNextRule(i + 1, message))
         {
             var rule = _rules[i];
@@ -108,6 +111,14 @@ internal enum RuleTraits
     Rewrite = 8,
 }
 
+/// <summary>Why a <see cref="RuleSet"/> has only some rules of a list. An action that both guards and edits is in both parts.</summary>
+internal enum RulePart : byte
+{
+    Whole,
+    Guards,
+    Edits,
+}
+
 /// <summary>A message's progress through a <see cref="RuleSet"/>. The default value is the start.</summary>
 internal struct RuleCursor
 {
@@ -121,6 +132,9 @@ internal struct RuleCursor
 
     /// <summary>True if the current rule is disputed; see <see cref="IndirectGuard"/>.</summary>
     public bool IsDisputed;
+
+    /// <summary>That of the current set.</summary>
+    public RulePart Part;
 
     /// <summary>The backend that a rule has selected, or null.</summary>
     public IRuleBackend? Backend;

@@ -6,6 +6,7 @@ using HaActors.Proxy.Core;
 using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Login;
 using HaActors.Proxy.Relay;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Proxy.Tcp;
 
@@ -174,16 +175,36 @@ internal sealed partial class LoginPhase(Session session, Exchange exchange)
                 OmitsTls = false;
                 return LoginProgress.StartTls;
             case ClientStep.Login:
-                session.Frontend.Pending.Remove(session);
-                exchange.Reset();
-                _failure = null;
-                return Enter(Stage.Routing, UserRouter.MaxWaitMilliseconds);
+                return Admit();
             case ClientStep.Logout:
                 return End(SessionOutcome.ClientClosed);
             case ClientStep.Reject:
                 return End(SessionOutcome.BadRequest);
             default:
                 return null;
+        }
+    }
+
+    private LoginProgress? Admit()
+    {
+        var script = (session.Frontend.Runtime.Latest ?? session.Frontend).LoginScript;
+        var connection = new MessageView(default, null!, null, 0, session, null);
+        switch (script is null ? true : script.AdmitsLogin(connection, _machines!.Credentials.User, _machines.Credentials.Name.Value))
+        {
+            case null:
+                Abandon();
+                return End(SessionOutcome.InternalError);
+            case false:
+                _machines!.Credentials.Clear();
+                var reply = new HeadWriter(Output);
+                _machines.Client.WriteRefusal(ref reply);
+                session.Frontend.Counters.Add(FrontendCounter.Denied, 1);
+                return TrySendToClient(reply.Written) ? null : End(SessionOutcome.ClientReset);
+            default:
+                session.Frontend.Pending.Remove(session);
+                exchange.Reset();
+                _failure = null;
+                return Enter(Stage.Routing, UserRouter.MaxWaitMilliseconds);
         }
     }
 

@@ -102,6 +102,7 @@ internal sealed class RequestHandler : IDisposable
         Ask { Query: ProxyQuery.ClearTable clear } => _plane.ClearTable(clear),
         Ask { Query: ProxyQuery.TakeFailures } => _plane.TakeFailures(),
         Ask { Query: ProxyQuery.TakeTopSample } => _plane.TakeTopSample(),
+        Ask { Query: ProxyQuery.TestScripts test } => DataPlane.TestScripts(test),
         Ask { Query: ProxyQuery.TraceRoute trace } => _plane.TraceRoute(trace.Query),
         ReadCounters read => (read.IsFirst ? _counters = new() : _counters).Omit(_plane.ReadCounters()),
         _ => throw new NotSupportedException(request.GetType().Name),

@@ -74,6 +74,7 @@ public sealed class RuleSyntaxTests
         TestConfig.ReadValid(Site + $$"""
             ha.clients { country-file = "/c.mmdb", asn-file = "/a.mmdb" }
             ha.backends.login.rules = [deny]
+            ha.scripts.tenants.file = "{{files.Write("tenants.lua", "function on_request() end function on_connection() end")}}"
             ha.sites."a.test:81" {
               to = "a:80", https = off, routes.b.to = "b:80"
               rules = {{JsonSerializer.Serialize(ofSites.Select(entry => entry.Example))}}

@@ -94,7 +94,8 @@ public sealed class GuardMatrixTests
 
         var merged = Merge(block.With(block.First), Local(PatternOf(block)));
 
-        var isWhole = kind is "vips" or "track" or "sites" or "paths" or "routes" or "services" or "frontends" or "backends";
+        var isWhole = kind is "vips" or "track" or "sites" or "paths" or "routes" or "services" or "frontends" or "backends"
+            or "scripts" or "examples";
         Assert.Equal(isWhole, ValueOf(merged, block.DottedKey) is not null);
     }
 

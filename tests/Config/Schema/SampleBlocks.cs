@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using HaActors.Config.Syntax;
 using HaActors.Tests.Shared;
 
@@ -17,7 +18,9 @@ internal sealed record SampleBlock(EntryKind Kind, string Entry, string Keys, st
 /// <summary>A valid configuration, and an entry of every kind that can be added to it.</summary>
 internal static class SampleBlocks
 {
-    public const string Base = TestConfig.Node + TestConfig.App + """
+    private static readonly string Script = $"file = \"{FindScript()}\"";
+
+    public static readonly string Base = TestConfig.Node + TestConfig.App + $"ha.scripts.base {{ {Script} }}\n" + """
         ha.admin.http.bind = "127.0.0.1:8404"
         ha.clients.allowed = ["https://a.test/x"]
         ha.frontends.www { bind = "*:8443", mode = http, backend = app, tls.acme { names = [www.test], challenge = tls-alpn-01 } }
@@ -45,6 +48,8 @@ internal static class SampleBlocks
         new(ConfigSchema.Servers, "ha.backends.app.servers.x", "address = \"a:80\"", "weight", "2", "3"),
         new(ConfigSchema.UserLists, "ha.userlists.x", "", "users", $"\"ann:{Hash}\"", $"\"bob:{Hash}\""),
         new(ConfigSchema.Lists, "ha.lists.x", "url = \"https://a.test/x\"", "interval", "2h", "3h"),
+        new(ConfigSchema.Scripts, "ha.scripts.x", $"{Script}, counters.c = 1m", "counter-size", "2000", "3000"),
+        new(ConfigSchema.ScriptExamples, "ha.scripts.base.examples.x", "expect = [pass]", "url", "/a", "/b"),
         new(ConfigSchema.ApiTokens, "ha.admin.http.tokens.x", "secret = abcdefghijklmnopqrstuvwxyz", "level", "user", "admin"),
         new(ConfigSchema.ProxyGroups, "ha.clients.proxy-groups.x", "trusted-proxies = [192.0.2.1]", "header", "X-A", "X-B"),
         new(ConfigSchema.AlertTargets, "ha.alerts.targets.x", "mail = \"a@b.test\"", "min-level", "warning", "bad"),
@@ -70,4 +75,6 @@ internal static class SampleBlocks
         var values = WrittenValue.FromTree(root).Where(value => value.Path.Split('[')[0] == dottedKey).ToList();
         return values.Count == 0 ? null : string.Join(' ', values.Select(value => value.Value));
     }
+
+    private static string FindScript([CallerFilePath] string here = "") => Path.Combine(Path.GetDirectoryName(here)!, "pass.lua");
 }

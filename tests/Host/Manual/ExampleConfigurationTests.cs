@@ -131,6 +131,7 @@ public sealed partial class ExampleConfigurationTests : IDisposable
             ".html" => "<h1>Example</h1>",
             ".token" => "example-token",
             ".secret" => new string('s', 32),
+            ".lua" => ManualPages.FindScript(path),
             _ => "",
         });
         File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);

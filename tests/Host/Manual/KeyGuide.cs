@@ -109,6 +109,9 @@ internal sealed record KeyGuide(string Page, string Example)
         ["log-fields"] = Site("reference/log-format.md#fields-of-a-site", To, "log-fields { team = \"%[hdr(X-Team)]\" }"),
         ["rules"] = Site("web/route-requests.md", To, "rules = [\"deny 405 if { method TRACE }\"]"),
         ["response-rules"] = Site("reference/rules.md", To, "response-rules = [\"del-header X-Powered-By\"]"),
+        ["script"] = new(
+            "web/scripts.md",
+            $"ha.scripts.groups.file = \"/etc/haactors/groups.lua\"\n{Site("", To, "script = groups").Example}"),
         ["cache"] = Site("web/cache.md", To, "cache { default-max-age = 1m }"),
         ["backend"] = Site("servers/balancing.md", To, "backend { balance = leastconn, max-body-size = 1GiB }"),
         ["backend.server-failover"] = Site("servers/server-failover.md", To, "backend.server-failover = off"),

@@ -22,6 +22,7 @@ public sealed partial class KeyReferencePageTests
         new("lists", "List", "web/downloaded-lists.md", ["lists", "list-defaults"]),
         new("clients", "Client", "servers/client-address.md", ["clients"]),
         new("userlists", "User list", "web/logins.md", ["userlists"]),
+        new("scripts", "Script", "web/scripts.md", ["scripts"]),
         new("internal-ca", "Internal CA", "web/private-https.md", ["internal-ca"]),
         new("node", "Node", "reference/nodes.md", ["node"]),
         new("cluster", "Cluster", "cluster/partitions.md", ["cluster"]),

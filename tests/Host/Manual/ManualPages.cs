@@ -21,6 +21,10 @@ internal static partial class ManualPages
         where languages.Contains(block.Groups[1].Value)
         select block.Groups[2].Value;
 
+    /// <summary>Returns the Lua block whose first line names a file.</summary>
+    public static string FindScript(string file) =>
+        All.SelectMany(page => Blocks(page, "lua")).Single(block => block.StartsWith($"-- {file}\n", StringComparison.Ordinal));
+
     public static IEnumerable<string> CodeSpans(string page) =>
         CodeSpan().Matches(CodeBlock().Replace(Read(page), "")).Select(span => span.Groups[1].Value);
 

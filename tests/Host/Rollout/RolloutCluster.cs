@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Config;
@@ -10,6 +11,9 @@ using HaActors.Host.SharedFiles;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Status;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy;
 using HaActors.Tests.Fakes;
 using HaActors.Tests.Shared;
 
@@ -54,6 +58,9 @@ internal sealed class RolloutCluster : IDisposable
 
     /// <summary>The nodes share one disk. False makes them report that their files differ from those of the node that asks.</summary>
     public bool HaveSameFiles { get; set; } = true;
+
+    /// <summary>What every script of every node reports.</summary>
+    public ScriptFailure? ScriptFailure { get; set; }
 
     public Action<string, byte[]> WriteState { get; set; } = (path, content) => AtomicFile.WritePrivate(path, content);
 
@@ -220,6 +227,12 @@ internal sealed class RolloutCluster : IDisposable
         public async Task<WatchedServices> WatchAsync(NodeConfiguration settings, IReadOnlySet<string> changed) => new(
             await GetServiceStatesAsync(settings),
             settings.Sites.Where(site => site.Monitor is not null).ToDictionary(site => site.Name, _ => _cluster.MonitorOf(this)));
+
+        public Task<ImmutableArray<ScriptCounters>> ReadScriptsAsync() => Task.FromResult(ImmutableArray.CreateRange(
+            Services.Scripts, each => new ScriptCounters(each.Script.Name, each.Script.Version) { Failure = _cluster.ScriptFailure }));
+
+        public Task<ImmutableArray<ExampleResult>> TestScriptsAsync(ImmutableArray<ScriptEntry> scripts) =>
+            Task.FromResult(DataPlane.TestScripts(scripts));
 
         public Task<IEnumerable<string>> PredictMovesAsync(NodeConfiguration next) => Task.FromResult(Enumerable.Empty<string>());
 

@@ -29,7 +29,7 @@ public sealed class RepositoryTests(ITestOutputHelper output)
         site["lb3"].Run("systemctl start haactors");
 
         // The machine cannot reach Debian's mirror.
-        site["lb1"].Run("apt-get install -qq nftables ca-certificates libpcap0.8 iproute2; : >/etc/apt/sources.list");
+        site["lb1"].Run("apt-get install -qq nftables ca-certificates libpcap0.8 liblua5.4-0 iproute2; : >/etc/apt/sources.list");
         site.Variables.Remove("haactors_package");
         site.Variables["haactors_repository"] = Url;
         site.Variables["haactors_repository_key"] = "repository/haactors.asc";

@@ -71,8 +71,9 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
         _interval = _timings.WithIdleIntervals(changed.Next).LimitInterval;
         Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, _interval);
 
-        static object TablesOf(NodeConfiguration settings) =>
-            settings.Frontends.SelectMany(frontend => frontend.Limits, (frontend, limit) => (frontend.Name, limit)).ToArray();
+        static object TablesOf(NodeConfiguration settings) => (
+            settings.Frontends.SelectMany(frontend => frontend.Limits, (frontend, limit) => (frontend.Name, limit)).ToArray(),
+            settings.Scripts.SelectMany(entry => entry.Script.Counters, (entry, counter) => (entry.Script.Name, counter)).ToArray());
     }
 
     protected override IEnumerable<LimitCountBatch?> ReadAll() => ReadWithoutWaiting(_limits.ReadCountsAsync());
@@ -127,6 +128,12 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
         foreach (var (frontend, limit) in full)
         {
             var fault = $"has too many clients for its size of {limit.Size}, so it drops the lowest counts.";
+            if (frontend == LimitCountBatch.Scripted)
+            {
+                ReportLimitReached(limit.Name, $"ha.scripts.{limit.Name} {fault} Raise the script's counter-size.");
+                continue;
+            }
+
             if (frontend == LimitCountBatch.Tracked)
             {
                 ReportLimitReached(

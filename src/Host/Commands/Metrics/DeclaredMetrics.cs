@@ -26,6 +26,13 @@ internal static class DeclaredMetrics
         var withRoom = backends.Where(each => each.Counters.WaitingRoom is not null);
         Add(text, withRoom.Select(each => (each.Counters.WaitingRoom!, each.Labels)));
         Add(text, servers.Select(each => (each, new LabelSet(("backend", each.Backend), ("server", each.Server)))));
+        if (counters.Scripts is not { } scripts)
+            return;
+        Add(text, scripts.Select(each => (each, new LabelSet(("script", each.Script)))));
+        text.AddCounter(
+            "haactors_script_seconds_total",
+            "Time that the calls of a script have taken.",
+            scripts.Select(each => new Sample(each.Nanoseconds / 1e9, ("script", each.Script))));
     }
 
     private static Sample[] ByVersion(FrontendCounters counters) =>

@@ -14,6 +14,7 @@ internal static class CounterSum
     {
         Frontends = Merge(newer.Frontends, older.Frontends, frontend => frontend.Frontend, Add),
         Backends = Merge(newer.Backends, older.Backends, backend => backend.Backend, Add),
+        Scripts = newer.Scripts is { } scripts ? [.. scripts.Select(script => Add(script, older.Scripts ?? []))] : older.Scripts,
         Resources = AddDeclared(older.Resources, newer.Resources),
         Process = older.Process is null ? newer.Process : AddDeclared(older.Process, (newer.Process ?? new()) with { }),
     });
@@ -36,6 +37,7 @@ internal static class CounterSum
             Frontends = counters.Frontends.RemoveAll(each => each.Sessions == 0 && !frontends.Contains(each.Frontend)),
             Backends = counters.Backends.RemoveAll(
                 each => !active.Pools.ContainsKey(each.Backend) && each.Servers.All(server => server.Sessions == 0)),
+            Scripts = counters.Scripts is null || active.ListScripts().Any() ? counters.Scripts : null,
         };
     }
 
@@ -45,6 +47,7 @@ internal static class CounterSum
         {
             Frontends = [.. counters.Frontends.Select(frontend => Clear(frontend with { }))],
             Backends = [.. counters.Backends.Select(ClearBackend)],
+            Scripts = counters.Scripts is { } scripts ? [.. scripts.Select(script => script with { Failure = null, Lines = [] })] : null,
             Resources = Clear(counters.Resources),
             Process = counters.Process is { } process ? Clear(process with { }) : null,
         });
@@ -65,6 +68,9 @@ internal static class CounterSum
     }
 
     private static bool IsUsed(ServerCounters server) => server.Total > 0 || server.ConnectErrors > 0 || server.NoPorts > 0;
+
+    private static ScriptCounters Add(ScriptCounters newer, ImmutableArray<ScriptCounters> older) =>
+        older.FirstOrDefault(each => each.Script == newer.Script) is { } same ? AddDeclared(same, newer with { }) : newer;
 
     private static FrontendCounters Add(FrontendCounters newer, FrontendCounters older) => AddDeclared(older, newer with { });
 

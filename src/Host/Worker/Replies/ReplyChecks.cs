@@ -19,6 +19,7 @@ internal static class ReplyChecks
     public static void CheckCounters(DataPlaneCounters counters)
     {
         Require(AreDistinct(counters.Frontends, frontend => frontend.Frontend), "a frontend occurs twice");
+        Require(AreDistinct(counters.Scripts ?? [], script => script.Script), "a script occurs twice");
         Require(IsSummable(counters.Resources.MemoryUsed), "the memory in use is out of range");
         Require(counters.Frontends.All(frontend => IsSummable(frontend.Sessions)), "a number of sessions is out of range");
         foreach (var frontend in counters.Frontends)

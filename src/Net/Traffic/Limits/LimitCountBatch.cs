@@ -22,6 +22,9 @@ public sealed record LimitCountBatch(
     /// <summary>The <see cref="Frontend"/> of a table that rules track. Its counts never leave their node.</summary>
     public const string Tracked = "";
 
+    /// <summary>The <see cref="Frontend"/> of a script's counter. No frontend can have this name.</summary>
+    public const string Scripted = "(scripts)";
+
     /// <summary>Max records in a batch: 16 kB.</summary>
     internal const int MaxRecords = 500;
 

@@ -32,6 +32,29 @@ public sealed class GeneratedGuardTests : PhpTest
         ("", "\"allow if { path-beg /public/ }\", \"basic-auth @USERS\"", true),
         ("", "\"set-var txn.open 1 if { path-beg /public/ }\", \"basic-auth @USERS unless { var(txn.open) 1 }\"", true),
         ("", "\"set-var txn.closed 1 if { path-beg /admin }\", \"basic-auth @USERS if { var(txn.closed) 1 }\"", false),
+        ("paths.\"/admin\".script = always", "", false),
+        ("script = prefix", "", false),
+        ("script = pages", "", false),
+        ("", "\"script always if { path-beg /admin }\"", false),
+        ("script = public", "", true),
+        ("script = opener", "\"basic-auth @USERS unless { var(txn.open) 1 }\"", true),
+        ("script = closer", "\"basic-auth @USERS if { var(txn.closed) 1 }\"", false),
+        ("", "\"set-var txn.closed 1 if { path-beg /admin }\", \"script variable\"", false),
+    ];
+
+    // Each is the body of on_request. The function guard refuses a client without a login.
+    private static readonly (string Name, string Code)[] Scripts =
+    [
+        ("always", "guard()"),
+        ("prefix", "if path:find('^/admin') then guard() end"),
+        ("pages", "if path == '/admin/a' or path == '/admin/tool.php' then guard() end"),
+        ("public", "if not path:find('^/public/') then guard() end"),
+        ("opener", "if path:find('^/public/') then ha.set_var('txn.open', 1) end"),
+        ("closer", "if path:find('^/admin') then ha.set_var('txn.closed', 1) end"),
+        ("variable", "if ha.var('txn.closed') then guard() end"),
+        ("files", "if path == '/staff.html' or path == '/team/index.html' then guard() end"),
+        ("rewrite", "if path:find('^/v1/') then ha.set_path(path:sub(4)) end"),
+        ("folders", "if path == '/staff' or path == '/team/' then guard() end"),
     ];
 
     // Keys and rules that name the files of /staff and /team/, for the servers that have those.
@@ -42,12 +65,15 @@ public sealed class GeneratedGuardTests : PhpTest
         ("", "\"basic-auth @USERS if { path /staff.html /team/index.html }\""),
         ("", "\"basic-auth @USERS if { path /staff /team/ }\""),
         ("", "\"basic-auth @USERS if { path-reg (^/staff|/team/index)[.]html$ [.]php$ }\""),
+        ("script = files", ""),
+        ("script = folders", ""),
     ];
 
     // Keys and rules.
     private static readonly (string Keys, string Rules)[] Rewrites =
     [
         ("", ""), ("", Rewrite), ($"backend.rules = [{Rewrite}]", ""), ("paths.\"/v1\" { @TARGET, strip-prefix = on }", ""),
+        ("", "\"script rewrite\""),
     ];
 
     private static readonly Func<string, string>[] Spellings =
@@ -97,7 +123,7 @@ public sealed class GeneratedGuardTests : PhpTest
                      from guard in FileGuards
                      from rewrite in Rewrites
                      select Describe(target, guard.Keys, guard.Rules, rewrite)).ToList();
-        Configure(string.Concat(texts.Select((text, i) => $"\"s{i}.test\" {{ {text} }}\n")));
+        ConfigureSites(texts);
         var random = new Random(seed);
         string[] names = ["/staff", "/staff.html", "/team/", "/team/index", "/team/index.html"];
         List<string> faults = [];
@@ -128,11 +154,23 @@ public sealed class GeneratedGuardTests : PhpTest
         from path in new[] { first(page), $"/v1{first(page)}", Spellings[random.Next(Spellings.Length)](first(page)) }
         select path;
 
+    private void ConfigureSites(List<string> texts)
+    {
+        var scripts = from script in Scripts
+                      let path = script.Code.Contains("path") ? "local path = ha.path()" : ""
+                      let file = Files.Write($"{script.Name}.lua", $"""
+                          local function guard() if not ha.header("Authorization") then ha.respond(401) end end
+                          function on_request() {path} {script.Code} end
+                          """)
+                      select $"ha.scripts.{script.Name}.file = \"{file}\"\n";
+        Configure(string.Concat(texts.Select((text, i) => $"\"s{i}.test\" {{ {text} }}\n")), string.Concat(scripts));
+    }
+
     private async Task CheckPagesAsync(int seed, Func<string, string>[] spellings, params string[] targets)
     {
         var sites = (from target in targets from guard in Guards from rewrite in Rewrites select (target, guard, rewrite)).ToList();
         var texts = sites.ConvertAll(site => Describe(site.target, site.guard.Keys, site.guard.Rules, site.rewrite));
-        Configure(string.Concat(texts.Select((text, i) => $"\"s{i}.test\" {{ {text} }}\n")));
+        ConfigureSites(texts);
         var random = new Random(seed);
         List<string> faults = [];
 
