@@ -38,12 +38,21 @@ internal static class ExampleReader
         {
             ServerName = uri.Scheme == "https" ? uri.IdnHost : "",
             ResponseHead = ReadResponse(section),
+            Values = ReadValues(section),
             User = ReadText(section, "user", ""),
             Time = section.Find("time") is null ? 0 : section.GetInt("time", 1, int.MaxValue),
             Counted = section.Find("counted") is null ? 0 : section.GetInt("counted", 0, int.MaxValue),
         };
         section.RejectUnknownKeys();
         return example;
+    }
+
+    private static ImmutableArray<string> ReadValues(Section section)
+    {
+        var lines = section.Find("values") is null ? [] : section.GetList("values");
+        foreach (var line in lines.Where(each => !each.Text.Contains('=')))
+            section.Reading.Fail(line, "must be \"VALUE=TEXT\", such as \"country=DE\"");
+        return [.. lines.Select(line => line.Text)];
     }
 
     private static string ReadResponse(Section section)

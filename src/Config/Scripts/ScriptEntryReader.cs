@@ -77,26 +77,28 @@ internal sealed class ScriptEntryReader(string name, ConfigObject block, ConfigR
 
     private ScriptMap? ReadMap(Section maps, string key)
     {
-        if (maps.GetScalar(key) is not { } file || !IsAbsolute(file) || reading.TrySkip(file.Text))
+        if (maps.GetScalar(key) is not { } file || !(ListSource.IsDownload(file.Text) || IsAbsolute(file)) || reading.TrySkip(file.Text))
             return null;
-        _files.Add(file.Text);
+        if (!ListSource.IsDownload(file.Text))
+            _files.Add(file.Text);
         return RuleErrors.ParseOrReport(reading, file, () =>
         {
             if (file.Text.AsSpan().ContainsAny(",()[]"))
                 throw new FormatException("the path of a map must have no commas or brackets");
             reading.RecordList(file.Path, file.Text);
             MapLines.Validate(reading, file.Path, file.Text);
+            DownloadedConditions.RegisterMap(file.Text, call: $",map({file.Text})");
             TextFormat.Parse($"%[src,map({file.Text})]");
-            return new ScriptMap(key, file.Text);
+            return new ScriptMap(key, file.Text, ListSource.IsDownload(file.Text));
         });
     }
 
     private ScriptList? ReadList(Section lists, string key)
     {
         var items = lists.GetList(key);
-        if (items.FirstOrDefault(item => item.Text.Contains("://") || item.Text.StartsWith("list:", StringComparison.Ordinal)) is { } url)
+        if (items.FirstOrDefault(item => GeoIpReader.KindOf(item.Text) != GeoIpKinds.None) is { } location)
         {
-            reading.Fail(url, "must be a network or a file. For a downloaded list, let a rule with set-var test it, and call ha.var");
+            reading.Fail(location, "must be a network, a file or a URL; a script reads ha.get(\"country\") or ha.get(\"asn\")");
             return null;
         }
 

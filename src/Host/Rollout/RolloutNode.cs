@@ -54,6 +54,7 @@ internal sealed class RolloutNode(GuardianLink guardian, NodeServices services) 
         {
             foreach (var map in scripts.SelectMany(entry => entry.Script.Maps))
                 TextFormat.Parse($"%[src,map({map.File})]");
+            DownloadedCondition.ReadFiles(scripts.SelectMany(entry => entry.Script.ListDownloads()));
         });
         return services.DataPlane.AskAsync(new ProxyQuery.TestScripts(scripts, maps.Contents));
     }

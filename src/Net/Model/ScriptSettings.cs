@@ -35,13 +35,17 @@ public sealed record ScriptSettings(string Name, string FileName, ImmutableArray
 
     public ImmutableArray<ScriptCounter> Counters { get; init; } = [];
 
+    /// <summary>Lists the uses of its downloaded lists and maps.</summary>
+    public IEnumerable<ListUse> ListDownloads() => Lists.SelectMany(list => list.Networks.Downloads)
+        .Concat(Maps.Where(map => map.IsDownloaded).Select(map => ListUse.AbsenceOf(map.File)));
+
     /// <summary>Returns the name of a handler or function in Lua, such as <c>on_request</c>.</summary>
     public static string NameOf<T>(T member)
         where T : struct, Enum => JsonNamingPolicy.SnakeCaseLower.ConvertName($"{member}");
 }
 
 /// <summary>A map file for <c>ha.map</c>.</summary>
-public sealed record ScriptMap(string Name, string File);
+public sealed record ScriptMap(string Name, string File, bool IsDownloaded = false);
 
 /// <summary>Networks for <c>ha.listed</c>.</summary>
 public sealed record ScriptList(string Name, NetworkList Networks);
@@ -75,4 +79,7 @@ public sealed record ScriptExample(string Name, IPAddress Client, string Head, I
 
     /// <summary>What each counter has counted before.</summary>
     public long Counted { get; init; }
+
+    /// <summary>Results of <c>ha.get</c>, each as <c>VALUE=TEXT</c>.</summary>
+    public ImmutableArray<string> Values { get; init; } = [];
 }

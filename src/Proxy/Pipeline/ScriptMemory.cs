@@ -8,8 +8,8 @@ internal sealed class ScriptMemory
 {
     private readonly List<(object Subject, int Step)> _done = [];
 
-    /// <summary>The results of <c>ha.count</c>.</summary>
-    public List<(CountedKey Key, long Total)> Counts { get; } = [];
+    /// <summary>What <c>ha.count</c> has added, and its results.</summary>
+    public Dictionary<CountedKey, (long Amount, long Total)> Counts { get; } = [];
 
     /// <summary>In seconds since 1970; 0 until a script reads it.</summary>
     public long Time { get; set; }

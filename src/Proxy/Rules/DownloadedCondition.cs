@@ -24,7 +24,7 @@ internal sealed class DownloadedCondition : CompiledCondition
     {
         (_use, _isAbsent) = (use, IsAbsent(use));
         if (use.Form == ListForm.Networks)
-            _networks = NetworkLines.Compile(Read(use));
+            _networks = ReadNetworks(use);
         else if (use.Form != ListForm.Absence)
             _test = Compile(Decoded.GetValue(Read(use), Decode), environment);
     }
@@ -42,14 +42,22 @@ internal sealed class DownloadedCondition : CompiledCondition
         condition?.ListDownloads().Any(use => use.Blocks && IsAbsent(use)) == true;
 
     /// <summary>Reads the files of a condition, so that a <see cref="FileSnapshot"/> records them.</summary>
-    public static void ReadFiles(HttpCondition? condition)
+    public static void ReadFiles(HttpCondition? condition) => ReadFiles(condition?.ListDownloads() ?? []);
+
+    /// <inheritdoc cref="ReadFiles(HttpCondition?)"/>
+    public static void ReadFiles(IEnumerable<ListUse> uses)
     {
-        foreach (var use in condition?.ListDownloads() ?? [])
+        foreach (var use in uses)
         {
             Read(use);
             IsAbsent(use);
         }
     }
+
+    /// <summary>True if the list has no copy, and is not optional.</summary>
+    public static bool IsAbsent(ListUse use) => Read(ListUse.AbsenceOf(use.Source)).Length > 0;
+
+    public static AddressRanges ReadNetworks(ListUse use) => NetworkLines.Compile(Read(use));
 
     public override bool Evaluate(in MessageView message)
     {
@@ -66,8 +74,6 @@ internal sealed class DownloadedCondition : CompiledCondition
     }
 
     private static byte[] Read(ListUse use) => ListSource.Of(use.File).ReadBytes();
-
-    private static bool IsAbsent(ListUse use) => Read(ListUse.AbsenceOf(use.Source)).Length > 0;
 
     private static HttpCondition Decode(byte[] json) =>
         json.Length == 0 ? new HttpCondition.Any([]) : JsonSerializer.Deserialize<HttpCondition>(json, Json)!;

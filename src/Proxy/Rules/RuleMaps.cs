@@ -43,6 +43,7 @@ internal static class RuleMaps
         {
             Add(((IRuleAction)rule.Action).ParseText().Converters, found);
             Read(rule.When, found);
+            DownloadedCondition.ReadFiles(rule.Action.Script?.ListDownloads() ?? []);
         }
     }
 

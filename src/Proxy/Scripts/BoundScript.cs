@@ -24,8 +24,8 @@ internal sealed class BoundScript
         OnLoop = Workspace.Load(settings);
         var backends = MaySelectBackend(handler, kind) ? settings.Backends : [];
         Backends = new(settings, "backends", backends.Select(name => (name, environment.GetBackend(name))));
-        Maps = new(settings, "maps", settings.Maps.Select(map => (map.Name, TextConverter.Parse($"map({map.File})"))));
-        Lists = new(settings, "lists", settings.Lists.Select(list => (list.Name, list.Networks.Parts.Select(AddressRanges.Of).ToArray())));
+        Maps = new(settings, "maps", settings.Maps.Select(map => (map.Name, LoadMap(map))));
+        Lists = new(settings, "lists", settings.Lists.Select(list => (list.Name, LoadList(list.Networks))));
         Keys = new(settings, "keys", settings.Keys.Select(key => (key.Name, new Digests([.. key.Secret]))));
         Counters = new(settings, "counters", settings.Counters.Select(each => (each.Name, environment.Rates.GetRates(settings, each))));
     }
@@ -44,9 +44,11 @@ internal sealed class BoundScript
 
     public Declared<IRuleBackend> Backends { get; }
 
-    public Declared<TextConverter> Maps { get; }
+    /// <summary>Null for a downloaded one without a copy.</summary>
+    public Declared<TextConverter?> Maps { get; }
 
-    public Declared<AddressRanges[]> Lists { get; }
+    /// <inheritdoc cref="Maps"/>
+    public Declared<AddressRanges[]?> Lists { get; }
 
     public Declared<Digests> Keys { get; }
 
@@ -54,6 +56,18 @@ internal sealed class BoundScript
 
     public static bool MaySelectBackend(ScriptHandler handler, RuleKind kind) =>
         handler != ScriptHandler.OnLogin && kind is RuleKind.Request or RuleKind.Connection;
+
+    private static TextConverter? LoadMap(ScriptMap map)
+    {
+        var converter = TextConverter.Parse($"map({map.File})");
+        return map.IsDownloaded && DownloadedCondition.IsAbsent(ListUse.AbsenceOf(map.File)) ? null : converter;
+    }
+
+    private static AddressRanges[]? LoadList(NetworkList list)
+    {
+        AddressRanges[] parts = [.. list.Parts.Select(AddressRanges.Of), .. list.Downloads.Select(DownloadedCondition.ReadNetworks)];
+        return list.Downloads.Any(DownloadedCondition.IsAbsent) ? null : parts;
+    }
 }
 
 /// <summary>The entries of one key of a script, such as <c>maps</c>, by name.</summary>

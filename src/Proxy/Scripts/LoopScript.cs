@@ -61,6 +61,12 @@ internal sealed class LoopScript
             return;
         }
 
+        if (call.Memory.Spent > call.MaxSpent)
+        {
+            call.Decision.Fail($"{Shared.Settings.FileName}: ran out of time for the spellings of a path", isOutOfTime: true);
+            return;
+        }
+
         if (_program?.Lua.Size > ScriptLimits.StateSize)
             DiscardProgram();
         var limit = FindLimit(call);

@@ -1,3 +1,4 @@
+using System.Text;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Native.Lua;
@@ -152,6 +153,9 @@ internal readonly ref partial struct ScriptCall
         var (value, argument) = script.Workspace.FindValue(lua.GetString(1));
         if (Message.State is null && value.Scope > ValueScope.Tls)
             throw new LuaException($"{value.Name} is available only for requests and responses");
+        var example = Message.Client.Trace?.Example;
+        if (example is not null && FindValue(example, lua.GetString(1)) is { } supplied)
+            return lua.Push(supplied);
         if (value.Kind == ValueKind.Variable)
             return PushVariable(lua, argument);
         var view = value.Scope == ValueScope.Request ? Message.OfRequest : Message;
@@ -166,7 +170,21 @@ internal readonly ref partial struct ScriptCall
 
         if (value.Syntax == "uuid")
             return PushUuid(lua);
-        return value.Write(ref writer, view, argument, UriForm.Forwarded) ? lua.Push(writer.Written) : lua.PushNil();
+        var geoIp = Message.Client.Connection.Loop.Rules.GeoIp;
+        geoIp.HasMissed = false;
+        if (value.Write(ref writer, view, argument, UriForm.Forwarded))
+            return lua.Push(writer.Written);
+        // Without its file, a blocked country would look like an unknown one.
+        return geoIp.HasMissed && example is null
+            ? throw new LuaException($"this node has no usable ha.clients.{value.Name}-file")
+            : lua.PushNil();
+    }
+
+    private static byte[]? FindValue(ScriptExample example, ReadOnlySpan<byte> name)
+    {
+        var prefix = $"{Encoding.UTF8.GetString(name)}=";
+        var line = example.Values.FirstOrDefault(each => each.StartsWith(prefix, StringComparison.Ordinal));
+        return line is null ? null : Encoding.UTF8.GetBytes(line[prefix.Length..]);
     }
 
     private int PushUuid(LuaState lua)

@@ -46,6 +46,9 @@ internal readonly ref partial struct ScriptCall(BoundScript script, MessageView 
 
     public Counting Counting { get; init; }
 
+    /// <summary>The run does not begin if <see cref="ScriptMemory.Spent"/> is greater.</summary>
+    public long MaxSpent { get; init; } = long.MaxValue;
+
     /// <summary>The name in a mail login.</summary>
     public ReadOnlySpan<byte> LoginName { get; init; }
 
@@ -65,9 +68,12 @@ internal readonly ref partial struct ScriptCall(BoundScript script, MessageView 
         _ => script.Keys.Get(lua.GetString(1)).Push(lua, firstArgument: 2, Buffer),
     };
 
+    // An empty result could admit a client that the list would block.
+    private static LuaException NoCopy(LuaState lua) => new($"{Quote(lua.GetString(1))} has not been downloaded yet");
+
     private int LookUp(LuaState lua)
     {
-        var map = script.Maps.Get(lua.GetString(1));
+        var map = script.Maps.Get(lua.GetString(1)) ?? throw NoCopy(lua);
         if (lua.IsMissing(2))
             return lua.PushNil();
         var text = new HeadWriter(Buffer);
@@ -82,7 +88,7 @@ internal readonly ref partial struct ScriptCall(BoundScript script, MessageView 
         // An address that is nil must not stand for the client's.
         if (lua.Top > 1)
             written = written[..(lua.IsMissing(2) ? 0 : AddressReader.Read(lua.GetString(2), AddressForm.Single, written))];
-        foreach (var part in script.Lists.Get(lua.GetString(1)))
+        foreach (var part in script.Lists.Get(lua.GetString(1)) ?? throw NoCopy(lua))
         {
             if (!written.IsEmpty && part.Contains(lua.Top > 1 ? written : source.AddressBytes))
                 return true;
@@ -98,23 +104,24 @@ internal readonly ref partial struct ScriptCall(BoundScript script, MessageView 
         if (amount is < 0 or > MaxAmount)
             throw new LuaException($"the amount must be 0-{MaxAmount}");
         var key = new ScriptMemory.CountedKey(table, KeyHash.Of(lua.GetString(2)).Number, (2 * (int)script.Handler) + Math.Sign(amount));
-        foreach (var known in memory.Counts)
-        {
-            if (known.Key == key)
-                return known.Total;
-        }
-
+        var isKnown = memory.Counts.TryGetValue(key, out var known);
+        // The largest amount counts, so that another spelling of an expensive path is no cheaper.
+        var missing = amount - known.Amount;
+        if (isKnown && missing <= 0)
+            return known.Total;
+        var isReal = Counting == Counting.Adds && missing > 0 && Message.Client.Trace is null;
+        if (!isKnown && !isReal)
+            known.Total = ReadCount(table, key.Key);
         if (Counting != Counting.Adds)
         {
-            Decision.WouldCount |= amount > 0;
-            return ReadCount(table, key.Key) + (Counting == Counting.Predicts ? amount : 0);
+            Decision.WouldCount |= missing > 0;
+            return known.Total + (Counting == Counting.Predicts ? missing : 0);
         }
 
-        if (memory.Counts.Count == MaxCountsPerRequest)
+        if (!isKnown && memory.Counts.Count == MaxCountsPerRequest)
             throw new LuaException($"a request can count at most {MaxCountsPerRequest} keys");
-        var isReal = amount > 0 && Message.Client.Trace is null;
-        var total = isReal ? table.Add(key.Key, Message.Now, amount) : ReadCount(table, key.Key) + amount;
-        memory.Counts.Add((key, total));
+        var total = isReal ? table.Add(key.Key, Message.Now, missing) : known.Total + missing;
+        memory.Counts[key] = (amount, total);
         return total;
     }
 

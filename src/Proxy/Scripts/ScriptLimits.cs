@@ -10,8 +10,11 @@ internal static class ScriptLimits
 
     public const long AfterOverrun = 100_000;
 
-    /// <summary>For all runs of one request.</summary>
+    /// <summary>Once the runs of a request have taken this long, each further one gets <see cref="AfterOverrun"/>.</summary>
     public const long Request = 3_000_000;
+
+    /// <summary>For the runs with all other readings of one path, of which a client can cause more than a hundred.</summary>
+    public const long Spellings = 5_000_000;
 
     /// <summary>A state that has grown beyond this many bytes is replaced.</summary>
     public const long StateSize = 4 << 20;

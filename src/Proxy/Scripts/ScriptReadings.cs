@@ -28,7 +28,7 @@ internal sealed class ScriptReadings(BoundScript script)
     {
         if (!Own.HasReadPath && Own.Variants <= 1)
             return Own;
-        var call = own with { Decision = Other };
+        var call = own with { Decision = Other, MaxSpent = own.Memory.Spent + ScriptLimits.Spellings };
         for (var variant = 1; variant < Own.Variants; variant++)
         {
             if (Refuses(call with { Variant = variant }, variables))

@@ -37,6 +37,8 @@ public sealed class ScriptCheckTests : ScriptTest
     [InlineData("script = s", "backends = [b]", "only a frontend's rules can select its backends")]
     [InlineData("script = s", "keys.other = hunter2", "must be the absolute path of a file")]
     [InlineData("script = s", "keys.other = \"/dev/null\"", "anyone could sign")]
+    [InlineData("script = s", "lists.other = [DE]", "a script reads ha.get")]
+    [InlineData("script = s", "examples.a { values = [country], expect = pass }", "VALUE=TEXT")]
     [InlineData("script = s", "counters.other = 2d", "must be a duration")]
     [InlineData("script = s", "examples.a { uri = \"/\", expect = pass }", "unknown key")]
     public void Setting_that_cannot_apply_is_refused(string site, string keys, string rule)
@@ -45,6 +47,21 @@ public sealed class ScriptCheckTests : ScriptTest
 
         Assert.Contains(rule, error.Rule);
         Assert.DoesNotContain("hunter2", $"{error}");
+    }
+
+    [Fact]
+    public void Examples_supply_values_and_find_downloaded_lists_empty()
+    {
+        var source = OnRequest("if ha.listed('far') or ha.map('far', 'a') or ha.get('country') == 'DE' then ha.deny() end");
+        var file = Files.Write("node.conf", Declare(source, """
+            lists.far = ["https://a.test/list"], maps.far = "https://a.test/map"
+            examples { unknown.expect = pass, german { values = ["country=DE"], expect = "deny 403" } }
+            """));
+        using var output = new StringWriter();
+
+        new ScriptCommand(output, output).Test(file, only: null);
+
+        Assert.EndsWith("2 passed, 0 failed\n", output.ToString());
     }
 
     [Fact]

@@ -1,3 +1,6 @@
+using HaActors.Host.Tests.Proxy.GeoIp;
+using HaActors.Net.GeoIp;
+using HaActors.Net.Model;
 using HaActors.Proxy.Scripts;
 
 namespace HaActors.Host.Tests.Proxy.Scripts;
@@ -108,6 +111,53 @@ public sealed class ScriptGuardTests : ScriptTest
         foreach (var path in new[] { "/login.css", "/login.css", "/LOGIN", "/login.json", "/login/" })
             Assert.Equal(200, await StatusAsync($"a.test{path}"));
         Assert.Equal(429, await StatusAsync("a.test/login"));
+    }
+
+    [Fact]
+    public async Task Spelling_of_an_expensive_path_costs_its_amount()
+    {
+        Start(OnRequest("ha.add_response_header('X-Count', ha.count('c', 'all', ha.path() == '/report' and 10 or 1))"));
+
+        foreach (var path in new[] { "/report", "/REPORT", "/report/", "/report.json" })
+            Assert.Equal(200, await StatusAsync($"a.test{path}"));
+        Assert.Equal("41", (await GetAsync("a.test/other"))["X-Count"]);
+    }
+
+    [Fact]
+    public async Task Runs_for_many_spellings_share_one_limit()
+    {
+        Start(OnRequest("for _ = 1, ha.path() and tonumber(ha.query()) do end"));
+
+        for (var steps = 2000; steps < 50_000; steps += steps / 4)
+        {
+            var before = Counters.Nanoseconds;
+            await StatusFromAsync(1, $"//A\\b/C;d/index.php/E.php/index.html.gz?{steps}");
+            Assert.InRange(Counters.Nanoseconds - before, 1, ScriptLimits.Spellings + (3 * ScriptLimits.Run));
+        }
+    }
+
+    [Fact]
+    public async Task Country_without_its_file_is_an_error()
+    {
+        Start(OnRequest("if ha.get('country') == 'US' then ha.deny() end"), more: "ha.clients.country-file = \"/c.mmdb\"");
+        Assert.Equal(500, await StatusAsync("a.test/"));
+        Assert.Equal("s.lua:2: this node has no usable ha.clients.country-file", Counters.Failure!.Message);
+
+        Plane.GeoIp.Set(GeoIpKinds.Country, MmdbCompiler.Compile(TestDatabase.Create(), GeoIpKinds.Country).Table);
+        Assert.Equal(200, await StatusAsync("a.test/"));
+    }
+
+    [Theory]
+    [InlineData("to = @A, cache { }")]
+    [InlineData("root = @ROOT")]
+    public async Task Refusal_of_a_response_holds_for_cache_hits_and_files(string site)
+    {
+        const string Source = "function on_response() if ha.request_header('X-Pass') ~= 'yes' then ha.deny() end end";
+        Start(Source, $"{site}, script = s".Replace("@ROOT", $"\"{Root}\""));
+        const string Url = "a.test/?h=Cache-Control:max-age=600";
+
+        Assert.Equal((200, 403), (await StatusAsync(Url, "X-Pass: yes"), await StatusAsync(Url)));
+        Assert.Equal(200, await StatusAsync(Url, "X-Pass: yes"));
     }
 
     [Fact]
