@@ -162,6 +162,7 @@ internal sealed class ScriptDecision(int capacity)
         return true;
     }
 
+    /// <summary>One change that the script has asked for. The ranges refer to the decision's buffer.</summary>
     /// <param name="IsDispute">True for the value that another reading of the path has; an empty one stands for none.</param>
     public readonly record struct Step(ScriptFunction Function, Range Name, Range Value, bool IsDispute)
     {

@@ -111,7 +111,7 @@ public sealed class TextKeyTests : SiteProxyTest
 
     [Theory]
     [InlineData("rate-limit = \"1/1h by path\"", "a text with variables")]
-    [InlineData("rate-limit = \"1/1h by %[auth_user]\"", "use a track rule")]
+    [InlineData("rate-limit = \"1/1h by %[auth_user]\"", "needs password-file or basic-auth")]
     [InlineData("rate-limit = \"1/1h by %[pth]\"", "did you mean path?")]
     [InlineData("rules = [\"deny if { tracked-rate(keys) gt 1 }\"]", "track keys PERIOD KEY")]
     [InlineData("backend { stick = \"on %[path]\", stick-table.len = 8 }", "count in full")]

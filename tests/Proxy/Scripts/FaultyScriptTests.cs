@@ -50,6 +50,7 @@ public sealed class FaultyScriptTests(ITestOutputHelper output)
         ("table.sort(setmetatable({}, { __len = function() return 1 << 30 end }), rawequal)", "invalid order"),
         ("local t <close> = setmetatable({}, { __close = function() while true do end end }) while true do end", Time),
         ("setmetatable({}, { __gc = function() while true do end end })", "__gc is not available"),
+        ("local t = {} t.__call = t setmetatable(t, t)()", "__call must be a function"),
         ("error(setmetatable({}, { __tostring = function() while true do end end }))", "not a string"),
         ("ha.from_json('[' .. ('[],'):rep(40000) .. '1]')", Size),
         ("local s = ('x'):rep(100000) while true do ha.hash('sha512', s) end", Time),

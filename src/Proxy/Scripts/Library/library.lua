@@ -168,9 +168,12 @@ end
 
 table.sort = sort
 
--- A finalizer would run without the hook.
+-- A finalizer would run without the hook, and so would the search along a circle of tables in __call.
 function setmetatable(value, metatable)
-  if type(metatable) == "table" and rawget(metatable, "__gc") ~= nil then bad_argument(2, "setmetatable", "__gc is not available") end
+  if type(metatable) == "table" then
+    if rawget(metatable, "__gc") ~= nil then bad_argument(2, "setmetatable", "__gc is not available") end
+    if type(rawget(metatable, "__call")) == "table" then bad_argument(2, "setmetatable", "__call must be a function") end
+  end
   return raw_setmetatable(value, metatable)
 end
 
