@@ -1,11 +1,13 @@
+using System.Text.RegularExpressions;
 using HaActors.Net.Files;
 using HaActors.Net.Model;
+using HaActors.Proxy.Actions;
 using HaActors.Proxy.Rules;
 
 namespace HaActors.Config.Routing;
 
 /// <summary>Parses the conditions that name downloaded lists, and finds those whose match refuses a client.</summary>
-internal static class DownloadedConditions
+internal static partial class DownloadedConditions
 {
     // A sample entry for each kind of value: texts and addresses, then numbers and bytes.
     private static readonly string[] Samples = ["0.0.0.0", "200", "00"];
@@ -49,22 +51,31 @@ internal static class DownloadedConditions
     public static HttpCondition Parse(ListUse use, List<FileLine> entries) =>
         ConditionTable.ParseWith([.. use.Words], file => file == use.Source ? entries : []);
 
-    /// <summary>Marks the lists whose entries make the rule refuse a client, or keep it from admitting one.</summary>
-    public static HttpRule MarkBlockLists(HttpRule rule) =>
-        rule is { When: { } when } && rule.Action.Has(ActionTraits.Blocks | ActionTraits.Exempts)
-            ? rule with { When = Mark(when, blocks: rule.Action.Has(ActionTraits.Blocks)) }
-            : rule;
-
-    private static HttpCondition Mark(HttpCondition condition, bool blocks) => condition switch
+    /// <summary>Marks the lists whose entries make a rule refuse a client, or keep it from admitting one.</summary>
+    public static IEnumerable<HttpRule> MarkBlockLists(IEnumerable<HttpRule> rules)
     {
-        HttpCondition.All all => all with { Parts = [.. all.Parts.Select(part => Mark(part, blocks))] },
-        HttpCondition.Any { Origin: null } any => any with { Parts = [.. any.Parts.Select(part => Mark(part, blocks))] },
-        HttpCondition.Not not => not with { Part = Mark(not.Part, !blocks) },
-        HttpCondition.FirstRequest { Test: { } test } first => first with { Test = Mark(test, blocks) },
-        HttpCondition.Downloaded list when blocks => GuardMaps(list with { Use = Register(list.Use with { Blocks = true }) }, blocks),
-        HttpCondition.Text text when blocks && FindClientMap(text) is { } keys =>
-            new HttpCondition.All([new HttpCondition.Downloaded(Register(keys), new HttpCondition.Any([])), GuardMaps(text, blocks)]),
-        _ => GuardMaps(condition, blocks),
+        List<VariableMap> variables = [];
+        foreach (var rule in rules)
+        {
+            if (rule.Action is SetVariableAction set)
+                variables.AddRange(MapCall().Matches(set.Value).Select(call => new VariableMap(set.Name, call.Groups[1].Value)));
+            yield return rule is { When: { } when } && rule.Action.Has(ActionTraits.Blocks | ActionTraits.Exempts)
+                ? rule with { When = Mark(when, blocks: rule.Action.Has(ActionTraits.Blocks), variables) }
+                : rule;
+        }
+    }
+
+    private static HttpCondition Mark(HttpCondition condition, bool blocks, List<VariableMap> variables) => condition switch
+    {
+        HttpCondition.All all => all with { Parts = [.. all.Parts.Select(part => Mark(part, blocks, variables))] },
+        HttpCondition.Any { Origin: null } any => any with { Parts = [.. any.Parts.Select(part => Mark(part, blocks, variables))] },
+        HttpCondition.Not not => not with { Part = Mark(not.Part, !blocks, variables) },
+        HttpCondition.FirstRequest { Test: { } test } first => first with { Test = Mark(test, blocks, variables) },
+        HttpCondition.Downloaded list when blocks =>
+            GuardMaps(list with { Use = Register(list.Use with { Blocks = true }) }, blocks, variables),
+        HttpCondition.Text text when blocks && FindClientMap(text) is { } keys => new HttpCondition.All(
+            [new HttpCondition.Downloaded(Register(keys), new HttpCondition.Any([])), GuardMaps(text, blocks, variables)]),
+        _ => GuardMaps(condition, blocks, variables),
     };
 
     /// <summary>A test that needs the client's entry in a downloaded map blocks only its keys, and so can spare what a list does.</summary>
@@ -83,15 +94,23 @@ internal static class DownloadedConditions
     }
 
     /// <summary>A map without a copy yields its default value, which must not admit a client.</summary>
-    private static HttpCondition GuardMaps(HttpCondition test, bool blocks)
+    private static HttpCondition GuardMaps(HttpCondition test, bool blocks, List<VariableMap> variables)
     {
+        var texts = test.Leaves.OfType<HttpCondition.Text>().ToList();
+        var direct = from text in texts
+                     where text.Converters.Length > 0
+                     from call in TextFormat.SplitAtCommas(text.Converters).Select(RuleTokenizer.SplitCall)
+                     where call.Name.StartsWith("map", StringComparison.Ordinal)
+                     select call.Argument?.Split(',')[0] ?? "";
+        var indirect = from text in texts
+                       where text.Subject == HttpSubject.Variable
+                       from variable in variables
+                       where variable.Name.Equals(text.Name, StringComparison.OrdinalIgnoreCase)
+                       select variable.Source;
         var absent = new HttpCondition.Any(
         [
-            .. from text in test.Leaves.OfType<HttpCondition.Text>()
-               where text.Converters.Length > 0
-               from call in TextFormat.SplitAtCommas(text.Converters).Select(RuleTokenizer.SplitCall)
-               let source = call.Argument?.Split(',')[0] ?? ""
-               where call.Name.StartsWith("map", StringComparison.Ordinal) && ListSource.IsDownload(source)
+            .. from source in direct.Concat(indirect)
+               where ListSource.IsDownload(source)
                select new HttpCondition.Downloaded(ListUse.AbsenceOf(source), new HttpCondition.Any([])),
         ]);
         if (absent.Parts.IsEmpty)
@@ -131,4 +150,10 @@ internal static class DownloadedConditions
 
         throw first!;
     }
+
+    [GeneratedRegex(@",map[\w-]*\(([^,)]+)")]
+    private static partial Regex MapCall();
+
+    /// <summary>A variable that an earlier rule fills from a map.</summary>
+    private sealed record VariableMap(string Name, string Source);
 }

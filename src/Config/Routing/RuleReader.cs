@@ -13,8 +13,8 @@ internal static class RuleReader
 {
     public static ImmutableArray<HttpRule> Read(Section section, string key, AclReader acls, RuleKind kind) =>
     [
-        .. section.GetList(key).Select(acls.WithoutSkippedFiles)
-            .Select(line => acls.Parse(line, _ => Parse(section, line, acls, kind))).OfType<HttpRule>(),
+        .. DownloadedConditions.MarkBlockLists(section.GetList(key).Select(acls.WithoutSkippedFiles)
+            .Select(line => acls.Parse(line, _ => Parse(section, line, acls, kind))).OfType<HttpRule>()),
     ];
 
     /// <summary>Checks that a condition is available at a stage.</summary>
@@ -101,6 +101,6 @@ internal static class RuleReader
             return null;
         foreach (var leaf in when.Leaves)
             ValidateConditionScope(leaf, kind);
-        return DownloadedConditions.MarkBlockLists(rule with { When = words[at].Value == "unless" ? new HttpCondition.Not(when) : when });
+        return rule with { When = words[at].Value == "unless" ? new HttpCondition.Not(when) : when };
     }
 }

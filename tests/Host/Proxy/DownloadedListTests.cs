@@ -149,6 +149,19 @@ public sealed class DownloadedListTests : WorkerTest
         Assert.Equal("200", await StatusesAsync(Honest));
     }
 
+    [Fact]
+    public async Task Map_that_reaches_a_guard_through_a_variable_gives_503_without_a_copy()
+    {
+        const string Rules = "[\"set-var txn.kind %[path,map(list:x,good)]\", \"deny if { var(txn.kind) bad }\"]";
+        Configure(Entry + $"ha.frontends.www {{ rules-see-changes = true, rules = {Rules} }}");
+        Assert.StartsWith("503", (await SendAsync(Honest, "/a"))[9..]);
+
+        await UpdateAsync("/a bad");
+
+        Assert.StartsWith("403", (await SendAsync(Honest, "/a"))[9..]);
+        Assert.Equal("200", await StatusesAsync(Honest));
+    }
+
     private Task UpdateAsync(string? copy)
     {
         _copy = copy is null ? null : Encoding.UTF8.GetBytes(copy);
