@@ -48,6 +48,7 @@ internal sealed class ScriptMemory
         Seed = null;
     }
 
+    /// <summary>A key that the request has already counted in a table.</summary>
     /// <param name="Step">Tells the handlers apart, and reading from adding.</param>
     public readonly record struct CountedKey(object Table, UInt128 Key, int Step);
 }

@@ -21,7 +21,7 @@ public sealed class RequestValueTests : ConfiguredProxyTest
             var keys = values.Where(value => value != "%[srv_name]").Select(value => $"track t 1m {value}");
             Configure(
                 $"response-rules = [{string.Join(',', rules)}], log-format = \"%ST {string.Join(' ', values)}\"",
-                $"ha.backends.app.{Rules([.. keys])}");
+                $"ha.clients {{ country-file = \"/c.mmdb\", asn-file = \"/a.mmdb\" }}\nha.backends.app.{Rules([.. keys])}");
 
             Assert.Equal(200, await StatusAsync("/"));
             Assert.Equal(values.Length + 1, (await NextLogLineAsync()).Split(' ').Length);
