@@ -1,3 +1,6 @@
+using HaActors.Host.Tests.Proxy.GeoIp;
+using HaActors.Net.GeoIp;
+using HaActors.Net.Model;
 using HaActors.Proxy.Rules;
 using HaActors.Tests.Shared;
 
@@ -9,6 +12,8 @@ public sealed class RequestValueTests : ConfiguredProxyTest
     public async Task Every_value_works_in_conditions_templates_keys_and_logs()
     {
         var map = Files.Write("sites.map", "");
+        foreach (var kind in GeoIpSettings.Kinds)
+            Plane.GeoIp.Set(kind, MmdbCompiler.Compile(TestDatabase.Create(), kind).Table);
         foreach (var values in RequestValues.All.Select(value => value.Example.Replace("/etc/haactors/sites.map", map)).Chunk(10))
         {
             var conditions = values.Select(value => value[2..^1] switch
