@@ -48,8 +48,8 @@ internal sealed class ScriptConfigs(Workspace workspace, IPEndPoint first)
           placement.return-home = true
           vips.web { id = 100, addresses = ["{{first.Address}}/{{BenchNetwork.PrefixLength}}"], home = {{workspace.Cluster.Nodes[0].Name}} }
           log.level = warning
-          frontend-defaults { mode = http, log = false, forwarded-for = true, forwarded-proto = false, backend = a }
-          frontends.none.bind = "{{AddressOf(ScriptJob.None)}}"
+          frontend-defaults { mode = http, log = false, forwarded-for = true, forwarded-proto = false }
+          frontends.none { bind = "{{AddressOf(ScriptJob.None)}}", backend = a }
           backends.a { http-reuse = always, servers = ["{{Endpoints.Web[0]}}"] }
           backends.b { http-reuse = always, servers = ["{{Endpoints.Web[1]}}"] }
           {{string.Join('\n', OwnScripts.Select(script => FormatOwn(script.Job, script.Body)))}}
@@ -155,7 +155,7 @@ internal sealed class ScriptConfigs(Workspace workspace, IPEndPoint first)
         var file = workspace.WriteFile($"{name}.lua", $"function on_request()\n{body}\nend\n");
         return $$"""
             scripts.{{name}} { file = "{{file}}", backends = [a, b], keys.links = "{{workspace.WriteFile("links.secret", Key)}}" }
-            frontends.{{name}} { bind = "{{AddressOf(job)}}", rules = ["script {{name}}"] }
+            frontends.{{name}} { bind = "{{AddressOf(job)}}", backend = a, rules = ["script {{name}}"] }
             """;
     }
 }
