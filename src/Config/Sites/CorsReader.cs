@@ -33,7 +33,7 @@ internal static partial class CorsReader
         return isPath && own is null ? null : settings;
     }
 
-    /// <summary>Validates each key by itself.</summary>
+    /// <summary>Validates each key separately.</summary>
     public static CorsSettings ReadBlock(Section section)
     {
         var settings = new CorsSettings(ReadList(section, "origins", ReadOrigin, OriginRule, int.MaxValue))
@@ -96,7 +96,7 @@ internal static partial class CorsReader
         return (scheme, port) is (_, "") or ("https", "443") or ("http", "80") ? $"{scheme}://{host}" : $"{scheme}://{host}:{port}";
     }
 
-    // A wildcard needs two labels after it, because *.com would admit strangers.
+    // A wildcard needs two labels after it, because *.com would admit any site.
     [GeneratedRegex(@"^(?<scheme>[a-z][a-z0-9+.-]{0,31})://"
         + @"(?<host>(\*\.[a-z0-9_-]{1,63}\.)?[a-z0-9_-][a-z0-9_.-]{0,252}|\[[0-9a-f:]{2,39}\])(:(?<port>[1-9][0-9]{0,4}))?\z")]
     private static partial Regex OriginPattern();

@@ -16,7 +16,7 @@ internal enum RoutePhase
     InheritedRules,
     OwnRules,
 
-    /// <summary>The conditions of <c>routes</c>, <c>strip-prefix</c>, and a target that responds by itself.</summary>
+    /// <summary>The conditions of <c>routes</c>, <c>strip-prefix</c>, and a target that needs no server.</summary>
     Target,
     BackendRules,
 }

@@ -26,7 +26,7 @@ internal sealed class ScriptRegistry
         }
     }
 
-    /// <summary>Selects the scripts whose counters are reported. Any other version starts anew if it returns.</summary>
+    /// <summary>Selects the scripts whose counters are reported. Any other version starts at zero if it returns.</summary>
     public void Activate(IEnumerable<ScriptSettings> scripts)
     {
         lock (_lock)

@@ -110,7 +110,7 @@ internal sealed class MaintenancePreview(NodeConsole console)
         return new Impact((describe ?? DescribeOutage)(NameList.Format(titles), causes), IsOutage: true);
     }
 
-    /// <summary>Names an entry that gets worse. Of a site whose own servers stay, names the paths and routes that stop serving.</summary>
+    /// <summary>Names an entry that gets worse. For a site whose own servers stay, names the paths and routes that stop serving.</summary>
     private static List<string> ListLost(IEnumerable<EntryView> before, EntryView after)
     {
         List<string> whole = after.State >= EntryState.Partial && before.All(entry => entry.State < after.State) ? [after.Name] : [];
