@@ -80,8 +80,7 @@ internal sealed class DownloadedFiles
             ? each with { ProxySenders = Add(senders, each.ProxySenderDownloads) }
             : each);
         var banned = from use in clients.BannedDownloads
-                     let isAbsent = Find(ListUse.AbsenceOf(use.Source).File) is [_]
-                     select new BannedCopy(use.Title, ImmutableCollectionsMarshal.AsImmutableArray(Read(use)), isAbsent);
+                     select new BannedCopy(use.Title, ImmutableCollectionsMarshal.AsImmutableArray(Read(use)), IsAbsent(use));
         return configuration with
         {
             Frontends = [.. frontends],
@@ -91,6 +90,7 @@ internal sealed class DownloadedFiles
                 TrustedProxies = Add(clients.TrustedProxies, clients.TrustedDownloads),
                 ProxyGroups = [.. clients.ProxyGroups.Select(each => each with { Networks = Add(each.Networks, each.Downloads) })],
                 BannedCopies = [.. banned],
+                AbsentProxies = clients.TrustedDownloads.FirstOrDefault(IsAbsent) is { } absent ? $"{absent.Title} has no copy" : null,
             },
         };
     }
@@ -111,6 +111,8 @@ internal sealed class DownloadedFiles
             ? lines
             : DownloadedCondition.Encode(DownloadedConditions.Parse(use, InputFile.SplitLines(use.Source, lines)));
     }
+
+    private bool IsAbsent(ListUse use) => Find(ListUse.AbsenceOf(use.Source).File) is [_];
 
     private ImmutableArray<IPNetwork> Add(ImmutableArray<IPNetwork> written, ImmutableArray<ListUse> downloads) =>
         written.AddRange(downloads.SelectMany(use => NetworkLines.ToNetworks(Read(use))));

@@ -83,6 +83,9 @@ public sealed record ClientLists(ImmutableArray<IPNetwork> Allowed, ImmutableArr
     /// <summary>The node adds their networks to <see cref="TrustedProxies"/> for the worker.</summary>
     public ImmutableArray<ListUse> TrustedDownloads { get; init; } = [];
 
+    /// <summary>For the worker: says which of the <see cref="TrustedDownloads"/> has no copy and is not optional. Otherwise null.</summary>
+    public string? AbsentProxies { get; init; }
+
     /// <summary>The node makes <see cref="BannedCopies"/> of them for the worker.</summary>
     public ImmutableArray<ListUse> BannedDownloads { get; init; } = [];
 

@@ -38,6 +38,23 @@ internal readonly record struct Visitor(SocketName Address, bool UsesTls)
             : new Visitor(ReadAddress(header, head, bytes), isTls) { NamesClient = true, Header = header };
     }
 
+    /// <summary>True if a header that proxies send names another client than this one, whether or not its sender is trusted.</summary>
+    public static bool NamesAnother(ClientGuard guard, in SocketName client, RequestHead head, ReadOnlySpan<byte> bytes)
+    {
+        foreach (ref readonly var field in head.Fields)
+        {
+            var namesClient = field.Name == FieldName.XForwardedFor;
+            foreach (var header in guard.ProxyHeaders)
+                namesClient |= MessageHead.IsNamed(bytes, field, header.Name);
+            if (namesClient && !(TryParse(head.GetValue(bytes, field), out var named) && IsSame(named, client)))
+                return true;
+        }
+
+        return false;
+
+        static bool IsSame(in SocketName a, in SocketName b) => a.AddressBytes.SequenceEqual(b.AddressBytes);
+    }
+
     /// <summary>Keeps the header of each group from the servers, unless that group has sent it. Servers may trust it too.</summary>
     public static void DropForgedHeaders(ClientGuard guard, ProxyHeader? trusted, RequestHead head, ReadOnlySpan<byte> bytes)
     {

@@ -24,6 +24,8 @@ internal sealed class LimitStage() : RequestStage("limits")
             decision = LimitDecision.Banned;
         if (!frontend.Limits.Guard.Lists.BannedCopies.IsEmpty && LacksBanList(request))
             return request.Fail(503, "a list of banned clients has no copy");
+        if (!decision.Blocks && request.AddressDoubt is not null && MayBeBanned(request))
+            return request.Fail(503, "a list of trusted proxies has no copy");
         if (!decision.Blocks && !frontend.Limits.IsEmpty)
             decision = frontend.Limits.OnRequest(request.View(), site, paths, FindSiteLimits(request));
         return Enforce(decision, request);
@@ -72,6 +74,9 @@ internal sealed class LimitStage() : RequestStage("limits")
         var client = request.Client.Source;
         return request.Frontend.Limits.Guard.FindAbsentList(client.AddressBytes) is not null;
     }
+
+    private static bool MayBeBanned(RequestContext request) =>
+        request.Frontend.Limits.Guard.Lists is not { Banned.IsEmpty: true, BannedCopies.IsEmpty: true };
 
     private static bool HasLoginLimits(RequestContext request) => request.PassedLogins != LoginKinds.None
         && (request.PassedLogins & (request.Frontend.Limits.Logins | FindSiteLimits(request).Logins)) != 0;

@@ -266,6 +266,9 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     public void OnChecked(LimitTable limit, in LimitSource source, bool isCounted) =>
         ((Original ?? this)._counts ??= new RequestCounts()).Add(limit, source, isCounted ? loop.Now : null);
 
+    public string? AddressDoubt => Frontend.Limits.Guard is { Lists.AbsentProxies: { } reason } guard
+        && Visitor.NamesAnother(guard, Client.Source, Head, Bytes) ? reason : null;
+
     public bool TryCountOnce(object counter)
     {
         var counters = (Original ?? this)._counters;

@@ -85,6 +85,9 @@ internal interface IRequestState
 
     TrackedRates Tracked { get; }
 
+    /// <summary>Null unless the client's address may be that of a proxy whose list has no copy. Then says which list it is.</summary>
+    string? AddressDoubt { get; }
+
     /// <summary>Returns the request as it was received, or after all rules so far.</summary>
     MessageView ViewRequest(bool isFinal);
 

@@ -65,8 +65,16 @@ internal readonly ref struct MessageView(
     /// <summary>A random number that is the same for all rules of one request or, without a request, of one connection.</summary>
     public uint Draw => State?.Draw ?? (uint)HashCode.Combine(client.Id);
 
-    /// <summary>The client's address.</summary>
-    public SocketName Source => client.Source;
+    /// <summary>The client's address. It counts as <see cref="MissingData"/> while it is in doubt.</summary>
+    public SocketName Source
+    {
+        get
+        {
+            if (Request is not null && State?.AddressDoubt is { } doubt)
+                MissingData.Reason = doubt;
+            return client.Source;
+        }
+    }
 
     /// <summary>The address that the client connected to.</summary>
     public SocketName Destination => client.Destination;

@@ -45,7 +45,7 @@ internal sealed class LoopScript
     /// <summary>Returns the client's IPv4 address or IPv6 /64.</summary>
     public static UInt128 IdentifyClient(scoped in MessageView message)
     {
-        var source = message.Source;
+        var source = message.Client.Source;
         var address = AddressRanges.ToUInt128(source.AddressBytes);
         return source.AddressBytes.Length == 4 ? address : address >> 64 << 64;
     }

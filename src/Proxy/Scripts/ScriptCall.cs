@@ -85,7 +85,7 @@ internal readonly ref partial struct ScriptCall(BoundScript script, MessageView 
 
     private bool IsListed(LuaState lua)
     {
-        var source = Message.Source;
+        var source = lua.Top > 1 ? default : Message.Source;
         Span<byte> written = stackalloc byte[16];
         // An address that is nil must not stand for the client's.
         if (lua.Top > 1)

@@ -84,6 +84,36 @@ public sealed class DownloadedListTests : WorkerTest
         Assert.EndsWith($"app{Honest}", await SendAsync(Honest));
     }
 
+    [Theory]
+    [InlineData($"ha.clients.banned = [{Listed}]")]
+    [InlineData($"ha.frontends.www.rules = [\"deny if {{ src {Listed} }}\"]")]
+    [InlineData($"ha.backends.app.rules = [\"deny unless {{ src 127.0.0.1 {Honest} }}\"]")]
+    [InlineData($"ha.frontends.www.rules = [\"set-var txn.a %[src]\"], ha.backends.app.rules = [\"deny if {{ var(txn.a) {Listed} }}\"]")]
+    [InlineData("ha.scripts.s.file = \"@SCRIPT\", ha.frontends.www.rules = [\"script s\"]")]
+    public async Task Guard_of_the_address_gives_503_behind_a_proxy_whose_list_has_no_copy(string guard)
+    {
+        var script = Files.Write("s.lua", $"function on_request() if ha.client() == '{Listed}' then ha.deny() end end");
+        guard = $"ha.lists.x.url = \"https://a.test/x\", ha.frontends.www.rules-see-changes = true\n{guard.Replace("@SCRIPT", script)}\n";
+
+        Configure(guard + "ha.clients.trusted-proxies = [\"list:x\"]");
+        Assert.Equal("503 503", await StatusesAsync(Listed, Honest));
+        Assert.Equal("app", await GetAsync("/"));
+
+        Configure(guard + "ha.clients.proxy-groups.cdn { trusted-proxies = [\"list:x\"], header = X-Client }");
+        Assert.Equal("200 503", await StatusesAsync("127.0.0.1", $"127.0.0.1\r\nX-Client: {Listed}"));
+
+        // A known proxy's clients are in doubt only if they name a client themselves.
+        Configure(guard + "ha.clients.trusted-proxies = [127.0.0.1, \"list:x\"]");
+        Assert.Equal("403 200 503", await StatusesAsync(Listed, Honest, $"{Listed}, {OtherProxy}"));
+
+        Configure(guard + "ha.clients.trusted-proxies = [\"list:x\"], ha.lists.x.optional = on");
+        Assert.Equal("200 200", await StatusesAsync(Listed, Honest));
+
+        Configure(guard + "ha.clients.trusted-proxies = [\"list:x\"]");
+        await UpdateAsync($"127.0.0.1\n{OtherProxy}");
+        Assert.Equal("403 200 403", await StatusesAsync(Listed, Honest, $"{Listed}, {OtherProxy}"));
+    }
+
     [Fact]
     public async Task Header_of_a_group_counts_once_its_proxy_is_listed()
     {
