@@ -41,12 +41,15 @@ internal static class UnconfirmedOwners
         var doubtsAll = hasStalled || lacksClusterLink || IsUnheardByHalf(observation.Wire);
 
         // The gateway may still send to a silent owner, or its successor may be cut off.
-        var lost = observation.Snapshot.Reports.Values.Where(report => !IsPresent(report.Node)).SelectMany(report => report.Owned);
+        var absent = observation.Snapshot.Reports.Values.Where(report => !IsPresent(report.Node)).ToList();
+        var lost = absent.SelectMany(report => report.Owned);
         // A successor's adverts may arrive long before its report.
         var newlyAdvertised = observation.Wire.Owners.Where(owner => observation.Time.GetElapsedTime(owner.Value.Since) < IsolationTime);
         var unsettled = conflicts.ListRecent(IsolationTime, observation.Time).Concat(newlyAdvertised.Select(owner => owner.Key))
             .Concat(present.SelectMany(ListIgnoredByGateway));
-        var doubted = unsettled.Intersect(lost.Select(owned => owned.Vip)).Concat(isolated).ToHashSet();
+        // An absent node may have taken a VIP after its last report: its adverts show that, unless the former owner is back.
+        var taken = observation.Wire.Owners.Where(owner => absent.Count > 0 && MayBeTaken(owner.Value)).Select(owner => owner.Key);
+        var doubted = unsettled.Intersect(lost.Select(owned => owned.Vip)).Concat(taken).Concat(isolated).ToHashSet();
         var names = vips.Where(vip => vip.Owner.Length > 0 && (doubtsAll || doubted.Contains(vip.Name) || !IsConfirmed(vip)))
             .Select(vip => vip.Name).ToList();
         if (names.Count == 0)
@@ -58,6 +61,12 @@ internal static class UnconfirmedOwners
         bool IsPresent(string node) => node == observation.Self
             ? !IsUnheard(observation.Wire)
             : observation.Judge(node) == PeerVerdict.Present && IsObserved(node) && !IsMissedByMost(node);
+
+        bool MayBeTaken(ObservedOwner advertised) => observation.FindSendingNode(advertised.Address) is { } sender
+            && (absent.Exists(report => report.Node == sender) || (observation.PeersOf(sender).Any() && HasJustReturned(sender)));
+
+        bool HasJustReturned(string node) =>
+            observation.PeersOf(node).All(peer => observation.Time.GetElapsedTime(peer.Since) < AnnouncementTime);
 
         // Without heartbeats or pings, a peer seems present until its reports are overdue.
         bool IsObserved(string node) => (!isJoining || observation.PeersOf(node).Any()) && !pings.LacksEvidenceOf(node, observation);
@@ -92,11 +101,10 @@ internal static class UnconfirmedOwners
                 return false;
             if (observation.Snapshot.HasCurrentReport(node) && !late.Contains(node))
                 return true;
-            var hasJustReturned = observation.PeersOf(node).All(peer => observation.Time.GetElapsedTime(peer.Since) < AnnouncementTime);
             // An owner may have lost its servers together with the cluster's network, and adverts on another network do not show that.
             var isHeardOnClusterNetwork = observation.PeersOf(node).Where(peer => !peer.IsSilent).SelectMany(peer => peer.Addresses)
                 .Any(address => observation.Snapshot.MayRunNode(address, observation.Settings.Seeds));
-            return !hasJustReturned && (isHeardOnClusterNetwork || !withServers.Value.Contains(vip));
+            return !HasJustReturned(node) && (isHeardOnClusterNetwork || !withServers.Value.Contains(vip));
         }
     }
 
