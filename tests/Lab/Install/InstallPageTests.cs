@@ -123,7 +123,7 @@ public sealed class InstallPageTests
         machine.FakeScpFrom("10.0.0.12", other);
         machine.Run("scp -p '10.0.0.12:/etc/haactors/cluster.*' /etc/haactors/");
         machine.Run(page.TakeCommands("Other distributions") + page.TakeCommands("Under systemd"));
-        Assert.StartsWith("haactors ", machine.Run("cd /usr/local/lib/haactors-*/haactors && ./haactors version"));
+        Assert.StartsWith("haactors ", machine.Run("cd /usr/local/lib/haactors-*/bin && ./haactors version"));
         Poll.Until(
             () => other.Run("pbm node show -o json").Split("\"status\":\"up\"").Length == 3, WaitTimeout, "the node has joined again");
 

@@ -142,7 +142,10 @@ public sealed class PairToolTests
             node => $"ha.admin.haproxy-socket {{ bind = \"{SocketOf(node).SocketPath}\", level = admin }}");
     }
 
-    private static string ShowStatus(LabNode node) => string.Join('\n', node.ShowTable("status").SelectMany(row => row.Values));
+    // As an operator, because the admin pages do not name a changed file to visitors.
+    private static string ShowStatus(LabNode node) =>
+        Programs.RunIn(node.Name, Programs.Find("haactors"), "status", "-o", "json", "--socket", TwinProxies.PathOf($"{node.Name}.pbm"))
+            .Output;
 
     private static void Run(LabNode node, params string[] command) => RunIp(node.BuildPbmArguments(command));
 
