@@ -108,7 +108,7 @@ public sealed class AnsibleRoleTests(ITestOutputHelper output)
 
         Assert.Matches("(?s)drops a refusal that an edit has added.*set haactors_allow_removal", site.Play(2));
         var report = site.Play(0, "-e", "haactors_allow_removal=true");
-        Assert.Matches("(?s)restores revoked bob.*Warning: The change removed site wiki.example.com.*undoes cluster revision 2", report);
+        Assert.Matches("(?s)restores revoked bob.*Warning: The change removed site wiki.example.com.*undo cluster revision 2", report);
         Assert.Equal("200", AnsibleSite.StatusOf("admin.example.com", "bob"));
 
         // The later runs keep this version, although lb1 has another.

@@ -143,9 +143,7 @@ public sealed class PairToolTests
     }
 
     // As an operator, because the admin pages do not name a changed file to visitors.
-    private static string ShowStatus(LabNode node) =>
-        Programs.RunIn(node.Name, Programs.Find("haactors"), "status", "-o", "json", "--socket", TwinProxies.PathOf($"{node.Name}.pbm"))
-            .Output;
+    private static string ShowStatus(LabNode node) => Shell.Try("ip", node.BuildPbmArguments("status", "show")).Output;
 
     private static void Run(LabNode node, params string[] command) => RunIp(node.BuildPbmArguments(command));
 
