@@ -67,7 +67,7 @@ internal sealed class LostChanges(
             .Select(each => new TextChange(each.Second, ValuesOf(each.First))).ToList();
         var lost = new TextChange(before, ValuesOf(_history.Head)).ListLost(Proposed);
         lost.RemoveAll(key => !edits.Exists(edit => edit.Changes(key)));
-        if (lost.Count == 0 || !Revokes(next) || (deployment is not null && !Revokes(store.Versions.TryRead(deployment.Bundle))))
+        if (lost.Count == 0 || !TextRevokes(next) || (deployment is not null && !TextRevokes(store.Versions.TryRead(deployment.Bundle))))
             return null;
         return new StaleFile($"{File} drops a refusal that an edit has added. It would undo {Describe(lost)}.", IsCertain: true)
         {
@@ -80,6 +80,13 @@ internal sealed class LostChanges(
     /// <summary>Whether the cluster's configuration refuses clients that another one admits.</summary>
     private bool Revokes(ConfigBundle? other) =>
         read(other) is not { } settings || new Revocations(settings, running.Settings!.Services).Exist();
+
+    /// <summary>Like <see cref="Revokes"/>, but with the cluster's versions of the files. Their changes have their own rules.</summary>
+    private bool TextRevokes(ConfigBundle? other)
+    {
+        var files = store.Versions.TryRead(_history.Head.Bundle)?.ListFiles() ?? [];
+        return Revokes(other?.WithFiles(files.ToDictionary(file => file.Key, byte[]? (file) => file.Value)));
+    }
 
     /// <summary>Without any evidence, every key of the cluster counts as changed since the export.</summary>
     /// <param name="hasCopy">True if a copy of the export was applied, which had to contain the changes that are no longer stored.</param>

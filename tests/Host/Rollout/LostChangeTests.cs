@@ -117,6 +117,25 @@ public sealed class LostChangeTests : IAsyncLifetime
         Assert.Contains("undoes cluster revision 4", result.Warning);
     }
 
+    [Theory]
+    [InlineData(Wiki, true)]
+    [InlineData("ha.clients.banned = [\"192.0.2.9\"]\n", false)]
+    public async Task Script_that_replaces_a_stricter_file_is_judged_by_the_edit_that_it_drops(string edit, bool isApplied)
+    {
+        var list = _cluster.Files.Write("deny.lst", "192.0.2.1\n");
+        var text = Shop + $"ha.sites.shop.deny = [\"{list}\"]\n";
+        Assert.True((await _cluster.ApplyAsync(2, text)).Ok);
+        Assert.True((await EditAsync(edit)).Ok);
+        File.WriteAllText(list, "192.0.2.1\n192.0.2.2\n");
+        Assert.True((await _cluster.Nodes[0].ReloadAsync()).Ok);
+        File.WriteAllText(list, "192.0.2.1\n");
+
+        var result = await _cluster.ApplyAsync(3, text, _cluster.Options with { Published = [list] });
+
+        Assert.Equal(isApplied, result.Ok);
+        Assert.Contains(isApplied ? "undoes cluster revision 3" : "drops a refusal", isApplied ? result.Warning : result.Text);
+    }
+
     private Task<CommandResult> EditAsync(string addition) => ApplyAsync(
         _cluster.Nodes[0].Coordinator.Export() + addition, via: 0, EditDraft.CreateName(), _cluster.Options with { Comment = "edit" });
 

@@ -106,9 +106,8 @@ public sealed class AnsibleRoleTests(ITestOutputHelper output)
         site["lb1"].Run($"echo 192.0.2.1 >{Generated}");
         site.Write("cluster.conf.j2", Sites + Blocking);
 
-        Assert.Matches("(?s)drops a refusal that an edit has added.*set haactors_allow_removal", site.Play(2));
-        var report = site.Play(0, "-e", "haactors_allow_removal=true");
-        Assert.Matches("(?s)restores revoked bob.*Warning: The change removed site wiki.example.com.*undo cluster revision 2", report);
+        var report = site.Play();
+        Assert.Matches("(?s)restores revoked bob.*Warning: The change removed site wiki.example.com.*undoes cluster revision 2", report);
         Assert.Equal("200", AnsibleSite.StatusOf("admin.example.com", "bob"));
 
         // The later runs keep this version, although lb1 has another.
