@@ -87,7 +87,7 @@ public sealed class DownloadedListTests : WorkerTest
     [Theory]
     [InlineData($"ha.clients.banned = [{Listed}]")]
     [InlineData($"ha.frontends.www.rules = [\"deny if {{ src {Listed} }}\"]")]
-    [InlineData($"ha.backends.app.rules = [\"deny unless {{ src 127.0.0.1 {Honest} }}\"]")]
+    [InlineData($"ha.backends.app.rules = [\"deny if {{ src {Listed} }}\"]")]
     [InlineData($"ha.frontends.www.rules = [\"set-var txn.a %[src]\"], ha.backends.app.rules = [\"deny if {{ var(txn.a) {Listed} }}\"]")]
     [InlineData("ha.scripts.s.file = \"@SCRIPT\", ha.frontends.www.rules = [\"script s\"]")]
     public async Task Guard_of_the_address_gives_503_behind_a_proxy_whose_list_has_no_copy(string guard)
