@@ -253,7 +253,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
             .. NetworkProblems.Find(seen, _status.Membership.TimeOutside),
             .. NetworkProblems.FindLateReports(seen),
             .. _stalls.FindProblems(seen.Self),
-            .. UnconfirmedOwners.Find(BuildVipRows(), seen, _drained, _conflicts, _stalls.HasStalled),
+            .. UnconfirmedOwners.Find(BuildVipRows(), seen, _drained, _conflicts, _slots, _stalls.HasStalled),
             .. SkippedRelease.Find(_snapshot),
             .. _configs.FindProblems(seen),
             .. ReportedProblems.BuildRows(_snapshot),

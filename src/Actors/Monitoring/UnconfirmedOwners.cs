@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
@@ -15,12 +16,14 @@ internal static class UnconfirmedOwners
     // A node may take a VIP over because it no longer receives anything. Its probes show that within this time.
     private static readonly TimeSpan IsolationTime = TimeSpan.FromSeconds(0.8);
 
+    /// <param name="slots">This node's slot table for each spread VIP.</param>
     /// <param name="hasStalled">True if all observations of this node may be outdated.</param>
     public static IEnumerable<StatusMessages.ProblemRow> Find(
         IReadOnlyCollection<AdminMessages.VipRow> vips,
         ClusterObservation observation,
         DrainedNodeWatch pings,
         OwnerConflicts conflicts,
+        IReadOnlyDictionary<string, ImmutableArray<SpreadMessages.SlotShare>> slots,
         bool hasStalled)
     {
         // A joining node neither receives heartbeats nor sends pings, so it would miss the loss of an owner.
@@ -38,18 +41,25 @@ internal static class UnconfirmedOwners
             .Select(vip => vip.Name);
         var withServers = new Lazy<HashSet<string>>(() => ListVipsWithServers(ServiceMap.Of(observation.Settings)));
         var lacksClusterLink = observation.Wire.UnlinkedAddresses.Contains($"{observation.Settings.Node.Address}");
-        var doubtsAll = hasStalled || lacksClusterLink || IsUnheardByHalf(observation.Wire);
 
         // The gateway may still send to a silent owner, or its successor may be cut off.
         var absent = observation.Snapshot.Reports.Values.Where(report => !IsPresent(report.Node)).ToList();
-        var lost = absent.SelectMany(report => report.Owned);
+        var lost = absent.SelectMany(report => report.Owned).Select(owned => owned.Vip).ToHashSet();
         // A successor's adverts may arrive long before its report.
         var newlyAdvertised = observation.Wire.Owners.Where(owner => observation.Time.GetElapsedTime(owner.Value.Since) < IsolationTime);
-        var unsettled = conflicts.ListRecent(IsolationTime, observation.Time).Concat(newlyAdvertised.Select(owner => owner.Key))
-            .Concat(present.SelectMany(ListIgnoredByGateway));
-        // An absent node may have taken a VIP after its last report: its adverts show that, unless the former owner is back.
-        var taken = observation.Wire.Owners.Where(owner => absent.Count > 0 && MayBeTaken(owner.Value)).Select(owner => owner.Key);
-        var doubted = unsettled.Intersect(lost.Select(owned => owned.Vip)).Concat(taken).Concat(isolated).ToHashSet();
+        var unsettled = conflicts.ListRecent(IsolationTime, observation.Time).Concat(newlyAdvertised.Select(owner => owner.Key));
+        // An absent node may have taken a VIP after its last report.
+        var taken = observation.Wire.Owners.Where(owner => IsAbsent(observation.FindSendingNode(owner.Value.Address)))
+            .Select(owner => owner.Key);
+        // The owner of a spread VIP may forward clients to an absent node, unless its table is this node's and gives that node no slots.
+        var forwarded = slots.Where(table => table.Value.Any(share => share.Slots > 0 && IsAbsent(share.Node))).Select(table => table.Key)
+            .Concat(absent.Count > 0 ? ListVipsWithDifferentTables(present) : []);
+        var doubted = unsettled.Intersect(lost).Concat(taken).Concat(forwarded).Concat(isolated).ToHashSet();
+        // A drained node receives no adverts, so it would miss a takeover by an absent node.
+        var missesAdverts = observation.Snapshot.IsDrainedOrStopping(observation.Self) && observation.Wire.OwnAddresses.IsEmpty;
+        var doubtsAll = hasStalled || lacksClusterLink || IsUnheardByHalf(observation.Wire) || observation.Wire.Peers.Any(EndsAnOutage)
+            || (missesAdverts && absent.Exists(report => report.Node != observation.Self))
+            || (absent.Count > 0 && present.SelectMany(ListIgnoredByGateway).Any());
         var names = vips.Where(vip => vip.Owner.Length > 0 && (doubtsAll || doubted.Contains(vip.Name) || !IsConfirmed(vip)))
             .Select(vip => vip.Name).ToList();
         if (names.Count == 0)
@@ -62,11 +72,13 @@ internal static class UnconfirmedOwners
             ? !IsUnheard(observation.Wire)
             : observation.Judge(node) == PeerVerdict.Present && IsObserved(node) && !IsMissedByMost(node);
 
-        bool MayBeTaken(ObservedOwner advertised) => observation.FindSendingNode(advertised.Address) is { } sender
-            && (absent.Exists(report => report.Node == sender) || (observation.PeersOf(sender).Any() && HasJustReturned(sender)));
+        bool IsAbsent(string? node) => absent.Exists(report => report.Node == node);
 
-        bool HasJustReturned(string node) =>
-            observation.PeersOf(node).All(peer => observation.Time.GetElapsedTime(peer.Since) < AnnouncementTime);
+        // While two nodes were apart, a third may have taken any of their VIPs. If it is absent now, it cannot give them back.
+        bool EndsAnOutage(HeartbeatPeer peer) => HasJustReturned(peer) && absent.Exists(report => report.Node != observation.NameOf(peer));
+
+        bool HasJustReturned(HeartbeatPeer peer) =>
+            peer.TwoWaySince is { } since && observation.Time.GetElapsedTime(since) < AnnouncementTime;
 
         // Without heartbeats or pings, a peer seems present until its reports are overdue.
         bool IsObserved(string node) => (!isJoining || observation.PeersOf(node).Any()) && !pings.LacksEvidenceOf(node, observation);
@@ -97,14 +109,16 @@ internal static class UnconfirmedOwners
 
         bool IsServing(string node, ObservedOwner advertised, string vip)
         {
-            if (!IsPresent(node) || advertised.IsUnproven)
+            // An advert that no report confirms is no takeover: its sender may have yielded to an absent node since.
+            if (!IsPresent(node) || advertised.IsUnproven || lost.Contains(vip))
                 return false;
             if (observation.Snapshot.HasCurrentReport(node) && !late.Contains(node))
-                return true;
+                return absent.Count == 0;
             // An owner may have lost its servers together with the cluster's network, and adverts on another network do not show that.
             var isHeardOnClusterNetwork = observation.PeersOf(node).Where(peer => !peer.IsSilent).SelectMany(peer => peer.Addresses)
                 .Any(address => observation.Snapshot.MayRunNode(address, observation.Settings.Seeds));
-            return !HasJustReturned(node) && (isHeardOnClusterNetwork || !withServers.Value.Contains(vip));
+            return observation.PeersOf(node).Any(peer => peer.IsTwoWay && !HasJustReturned(peer))
+                && (isHeardOnClusterNetwork || !withServers.Value.Contains(vip));
         }
     }
 
@@ -115,6 +129,13 @@ internal static class UnconfirmedOwners
     private static IEnumerable<string> ListIgnoredByGateway(ClusterMessages.NodeReport report) =>
         (report.Problems ?? []).Where(problem => problem.Kind == ProblemKind.SilentGateway).Select(problem => problem.Subject);
 
+    private static IEnumerable<string> ListVipsWithDifferentTables(IEnumerable<ClusterMessages.NodeReport> reports) =>
+        from seat in reports.SelectMany(report => report.Seats ?? [])
+        where seat.Table != 0
+        group seat.Table by seat.Vip into tables
+        where tables.Distinct().Count() > 1
+        select tables.Key;
+
     private static HashSet<string> ListVipsWithServers(ServiceMap map) =>
     [
         .. from entry in map.Entries
@@ -124,8 +145,8 @@ internal static class UnconfirmedOwners
     ];
 
     /// <summary>The peers that still hear such a node are probably cut off together with it.</summary>
-    private static bool IsUnheardByHalf(SegmentSnapshot wire) =>
-        2 * wire.Peers.Count(peer => peer.Reception == HeartbeatReception.OneWay) > wire.Peers.Count(peer => !peer.IsSilent);
+    private static bool IsUnheardByHalf(SegmentSnapshot wire) => wire.Peers.Any(peer => peer.Reception == HeartbeatReception.OneWay)
+        && 2 * wire.Peers.Count(peer => peer.Reception is HeartbeatReception.OneWay or HeartbeatReception.Silent) > wire.Peers.Length;
 
     /// <summary>True if all peers that this node hears report that they do not hear it.</summary>
     private static bool IsUnheard(SegmentSnapshot wire) =>

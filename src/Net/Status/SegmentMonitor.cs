@@ -46,8 +46,7 @@ public sealed class SegmentMonitor(TimeProvider time)
         _current = view with
         {
             FormerRouters = routers.RemoveRange(routers.Where(router => peers.Contains(router.Value)).Select(router => router.Key)),
-            Peers =
-                [.. view.Peers.Select(peer => peer with { Since = before.Peers.FirstOrDefault(old => IsSame(old, peer))?.Since ?? now })],
+            Peers = [.. view.Peers.Select(peer => WithTimes(peer, before.Peers.FirstOrDefault(old => IsSame(old, peer))))],
             Owners = view.Owners.ToImmutableDictionary(
                 pair => pair.Key,
                 pair => before.Owners.TryGetValue(pair.Key, out var old) && old.Address == pair.Value.Address
@@ -55,6 +54,12 @@ public sealed class SegmentMonitor(TimeProvider time)
                     : pair.Value with { Since = now }),
         };
         Changed?.Invoke();
+
+        HeartbeatPeer WithTimes(HeartbeatPeer peer, HeartbeatPeer? old) => peer with
+        {
+            Since = old?.Since ?? now,
+            TwoWaySince = peer.IsTwoWay ? old?.TwoWaySince ?? now : null,
+        };
 
         static bool IsSame(HeartbeatPeer old, HeartbeatPeer peer) => old.Addresses[0] == peer.Addresses[0] && old.IsSilent == peer.IsSilent;
     }

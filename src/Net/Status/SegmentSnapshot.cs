@@ -79,6 +79,12 @@ public sealed record HeartbeatPeer(ImmutableArray<string> Addresses, HeartbeatRe
     /// </summary>
     public long Since { get; init; }
 
+    /// <summary>True if its heartbeats arrive, and list this node as heard.</summary>
+    public bool IsTwoWay { get; init; }
+
+    /// <summary>The timestamp since which <see cref="IsTwoWay"/> holds; null while it does not.</summary>
+    public long? TwoWaySince { get; init; }
+
     /// <summary>True if its host has never replied to a probe, so that it may receive nothing.</summary>
     public bool IsUnproven { get; init; }
 

@@ -186,16 +186,10 @@ public readonly ref struct Heartbeat
     }
 
     /// <summary>Whether the sender reports that it no longer receives the heartbeats of the node with the given incarnation.</summary>
-    public bool ReportsSilent(ulong incarnation)
-    {
-        for (var rest = Entries; rest.Length >= EntrySize; rest = rest[EntrySize..])
-        {
-            if (BinaryPrimitives.ReadUInt64BigEndian(rest) == incarnation)
-                return true;
-        }
+    public bool ReportsSilent(ulong incarnation) => HasEntry(incarnation);
 
-        return false;
-    }
+    /// <summary>Whether the sender reports that it receives the heartbeats of a peer.</summary>
+    public bool ReportsHeard(MacAddress peer) => HasEntry(HeardMarker | peer.Value);
 
     /// <summary>Reads a frame; false if it is not a heartbeat.</summary>
     public static bool TryRead(ReadOnlySpan<byte> frame, out Heartbeat heartbeat)
@@ -220,6 +214,17 @@ public readonly ref struct Heartbeat
             Entries = data[(HeaderSize + addresses)..],
         };
         return true;
+    }
+
+    private bool HasEntry(ulong entry)
+    {
+        for (var rest = Entries; rest.Length >= EntrySize; rest = rest[EntrySize..])
+        {
+            if (BinaryPrimitives.ReadUInt64BigEndian(rest) == entry)
+                return true;
+        }
+
+        return false;
     }
 
     private static int Append(Span<byte> frame, int length, ulong entry) =>

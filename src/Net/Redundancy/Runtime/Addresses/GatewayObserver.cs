@@ -29,6 +29,11 @@ internal sealed class GatewayObserver(VipTable vips, Announcer announcer, IBackg
 
     private readonly byte[] _frame = new byte[GatewayProbe.MaxFrameSize];
 
+    /// <summary>True if a peer is not heard, and the gateway has just failed to return a probe of this owner.</summary>
+    public static bool MaySendToPeer(VipMachine machine) =>
+        machine is { State.State: VipState.Master, Vip.ProbesGateway: true, Gateway.IsRetrying: true }
+        && machine.Gateway.Since == machine.Since && !AreAllPeersHeard(machine.Link);
+
     public void Poll(long now)
     {
         var budget = MaxProbesPerPoll;

@@ -41,6 +41,9 @@ internal struct GatewayPath
     /// <summary>True if the last probe is unanswered, so that the gateway itself must be tested.</summary>
     public readonly bool NeedsEcho => _rounds > 1;
 
+    /// <summary>True from an unanswered probe until an answer, or until the probes slow down because the gateway may drop them.</summary>
+    public readonly bool IsRetrying => _rounds is > 1 and < MaxFastRounds;
+
     /// <summary>True if the gateway seems to return nothing, perhaps because it has been replaced.</summary>
     public readonly bool IsUnobserved => _rounds >= MaxFastRounds && _misses == 0;
 

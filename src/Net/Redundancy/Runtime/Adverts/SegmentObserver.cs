@@ -110,6 +110,7 @@ internal sealed class SegmentObserver
                 .Select(fact => new HeartbeatPeer([.. fact.Addresses!.Select(each => $"{each}")], fact.Reception)
                 {
                     IsUnproven = fact.IsUnproven,
+                    IsTwoWay = fact.IsTwoWay,
                 }),
         ],
         facts.Where(fact => fact.Kind == SampleEntryKind.Owner)
@@ -166,6 +167,7 @@ internal sealed class SegmentObserver
         _sample.Add(new SampleEntry(SampleEntryKind.Peer, "", default, Addresses: peer.Addresses, Reception: reception)
         {
             IsUnproven = peer.State.Phase == PeerPhase.Unproven,
+            IsTwoWay = peer.HearsThisNode && reception != HeartbeatReception.Silent,
         });
 
     private void SampleVips(long now)
@@ -184,7 +186,7 @@ internal sealed class SegmentObserver
                 SampleConflict(machine, now);
             if (machine is { State.State: VipState.Master, Vip.ProbesGateway: true, Gateway.IsMisdirected: true })
                 _sample.Add(new SampleEntry(SampleEntryKind.Misdirected, machine.Vip.Name, default));
-            if (IsUnconfirmed(machine))
+            if (IsUnconfirmed(machine) || GatewayObserver.MaySendToPeer(machine))
                 _sample.Add(new SampleEntry(SampleEntryKind.Unconfirmed, machine.Vip.Name, default));
         }
     }
@@ -300,6 +302,8 @@ internal sealed class SegmentObserver
         public long At { get; init; }
 
         public bool IsUnproven { get; init; }
+
+        public bool IsTwoWay { get; init; }
 
         public bool IsOwned { get; init; }
 

@@ -249,6 +249,7 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
                 continue;
             var missedThisNode = peer.MissesThisNode;
             peer.MissesThisNode = heartbeat.ReportsSilent(_incarnation);
+            peer.HearsThisNode = heartbeat.ReportsHeard(link.Mac);
             var hearsOthers = peer.UpdateHears(heartbeat, link.Mac);
             var offered = peer.Offers;
             peer.Offers = heartbeat.ReadOffers();

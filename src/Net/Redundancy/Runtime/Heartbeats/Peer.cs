@@ -69,6 +69,9 @@ internal sealed class Peer
     /// <summary>True if the peer's last heartbeat reported that the peer no longer receives this node's heartbeats.</summary>
     public bool MissesThisNode { get; set; }
 
+    /// <summary>True if its last heartbeat listed this node as heard. A peer that started deaf neither hears nor misses it.</summary>
+    public bool HearsThisNode { get; set; }
+
     /// <summary>See <see cref="NodeLiveness.Hears"/>.</summary>
     public ImmutableArray<MacAddress> Hears { get; private set; } = [];
 
