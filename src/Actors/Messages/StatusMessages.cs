@@ -55,6 +55,9 @@ public static class StatusMessages
         /// <summary>The source addresses on its links that are down. Null if there are none.</summary>
         public ImmutableArray<string>? Unlinked { get; init; }
 
+        /// <summary>Its own VIPs on links where no host replies, until it has announced them again. Null if there are none.</summary>
+        public ImmutableArray<string>? Isolated { get; init; }
+
         /// <summary>The VIPs that it would not take early from a silent host.</summary>
         public ImmutableArray<SlowTakeover>? SlowTakeovers { get; init; }
 
@@ -62,7 +65,8 @@ public static class StatusMessages
         public bool Equals(WireReport? other) =>
             other is not null && Addresses.SequenceEqual(other.Addresses) && Silent.SequenceEqual(other.Silent)
                 && Lossy.SequenceEqual(other.Lossy) && Rivals.SequenceEqual(other.Rivals)
-                && (SlowTakeovers ?? []).SequenceEqual(other.SlowTakeovers ?? []) && (Unlinked ?? []).SequenceEqual(other.Unlinked ?? []);
+                && (SlowTakeovers ?? []).SequenceEqual(other.SlowTakeovers ?? []) && (Unlinked ?? []).SequenceEqual(other.Unlinked ?? [])
+                && (Isolated ?? []).SequenceEqual(other.Isolated ?? []);
 
         public override int GetHashCode() => (Addresses.Length, Silent.Length, Lossy.Length, Rivals.Length).GetHashCode();
     }

@@ -58,6 +58,8 @@ public sealed record LocalStatus(
         var catalog = Catalog.Update(
             settings, [.. problems.Where(problem => problem.Kind == ProblemKind.Listen).Select(problem => problem.Subject)]);
         var stale = Health.StalePrimaries.Take(MaxStalePrimaries).ToImmutableArray();
+        var isolated = settings.Vips.Where(vip => wire.IsolatedInterfaces.Contains(vip.Interface)).Select(vip => vip.Name)
+            .Intersect(report.Owned.Select(owned => owned.Vip)).ToImmutableArray();
         return report with
         {
             StalePrimaries = stale.IsEmpty ? null : stale,
@@ -73,6 +75,7 @@ public sealed record LocalStatus(
                 ])
             {
                 Unlinked = wire.UnlinkedAddresses.IsEmpty ? null : wire.UnlinkedAddresses,
+                Isolated = isolated.IsEmpty ? null : isolated,
                 SlowTakeovers =
                 [
                     .. wire.Takeovers.Where(pair => !pair.Value.IsEarly()).OrderBy(pair => pair.Key, StringComparer.Ordinal)

@@ -38,7 +38,7 @@ internal static class UnconfirmedOwners
         var claimed = present.SelectMany(report => report.Owned.Select(owned => owned.Vip).Where(vip => IsReached(report.Node, vip)))
             .ToHashSet();
         var isolated = observation.Settings.Vips.Where(vip => observation.Wire.IsolatedInterfaces.Contains(vip.Interface))
-            .Select(vip => vip.Name);
+            .Select(vip => vip.Name).Concat(present.SelectMany(report => report.Observed?.Isolated ?? []));
         var withServers = new Lazy<HashSet<string>>(() => ListVipsWithServers(ServiceMap.Of(observation.Settings)));
         var lacksClusterLink = observation.Wire.UnlinkedAddresses.Contains($"{observation.Settings.Node.Address}");
 
