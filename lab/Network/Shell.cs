@@ -37,8 +37,12 @@ public static class Shell
             RedirectStandardError = true,
         }) ?? throw new LabException($"{program}: could not be started");
         process.StandardInput.Close();
-        var error = process.StandardError.ReadToEndAsync();
-        var output = process.StandardOutput.ReadToEndAsync();
+
+        // Disposing the process leaves these pipes open until a garbage collection, and libnftables needs a descriptor below 1024.
+        using var errorPipe = process.StandardError;
+        using var outputPipe = process.StandardOutput;
+        var error = errorPipe.ReadToEndAsync();
+        var output = outputPipe.ReadToEndAsync();
         if (!process.WaitForExit(limit))
         {
             process.Kill(entireProcessTree: true);
