@@ -140,6 +140,8 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
             LogConfigWarning(_logger, ConfigWarnings.FormatNoAuthWarning(Settings));
         _systemd.NotifyReady();
         environment.Jobs.Start(_requests.StopRequested, ListJobs(members));
+        // A stopping node serves its connections until they finish, so it still reloads.
+        environment.Jobs.Start(_requests.ForceStopRequested, new BackgroundJob("reloads", TimeSpan.Zero, Reloads.RunNextAsync));
         _started.SetResult();
         while (await Task.WhenAny(_requests.StopRequested, incarnation.Terminated) != _requests.StopRequested)
         {
@@ -191,7 +193,6 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
         return
         [
             new("alerts", TimeSpan.Zero, alerts.PollAsync),
-            new("reloads", TimeSpan.Zero, Reloads.RunNextAsync),
             new("rollouts", TimeSpan.Zero, Rollouts.PollAsync),
             new("lists", TimeSpan.Zero, new DownloadMonitor(reloader, services.Problems).PollAsync),
             new("members", MemberMonitor.Interval, members.PollAsync),

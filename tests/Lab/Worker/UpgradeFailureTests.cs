@@ -93,13 +93,20 @@ public sealed class UpgradeFailureTests
 
         Assert.Equal((0, ""), UpgradeToScript($"""{PassTrial}kill -HUP $$; kill -TERM $$; exec $real "$@" """));
 
-        Poll.Until(() => ReadLog().Contains("matches the active configuration"), "the node has reloaded");
+        Poll.Until(() => CountReloads() == 1, "the node has reloaded");
+        foreach (var count in new[] { 2, 3 })
+        {
+            LabNative.Signal(site.Node.ProcessId, LabNative.SigHangUp);
+            Poll.Until(() => CountReloads() == count, "the stopping node has reloaded again");
+        }
+
         Assert.Equal("s1", client.CompleteRequest());
         Poll.Until(() => !site.Node.IsRunning, "the node has stopped");
         // A periodic poll reports the end of the old worker.
         Assert.EndsWith("stopped", ReadLog().Trim().Split('\n').Last(line => !line.Contains("has finished its connections")));
 
         string ReadLog() => File.ReadAllText(site.Node.Log).Split("upgrading: executing")[1];
+        int CountReloads() => ReadLog().AsSpan().Count("matches the active configuration");
     }
 
     [Fact]
