@@ -7,7 +7,7 @@ namespace HaActors.Host.Tests.Rollout;
 /// <summary>The changes that <c>config apply</c> refuses, asks about or warns of.</summary>
 public sealed class ApplyGuardTests : IDisposable
 {
-    private const string Sites = "ha.site-defaults { https = off }\nha.frontends.sites-http.bind = \"127.0.0.1:18081\"\n";
+    private const string Sites = "ha.site-defaults { https = off }\nha.frontends.sites-http.bind = \"10.77.0.11:18081\"\n";
     private const string Shop = Sites + "ha.sites.\"shop.test\".to = \"10.0.0.21:80\"\n";
     private const string Wiki = "ha.sites.\"wiki.test\".to = \"10.0.0.22:80\"\n";
     private const string Blog = "ha.sites.\"blog.test\".to = \"10.0.0.23:80\"\n";
@@ -22,7 +22,7 @@ public sealed class ApplyGuardTests : IDisposable
     public void Dispose() => _cluster.Dispose();
 
     [Theory]
-    [InlineData("ha.frontends.www.bind += \"127.0.0.1:18082\"", "TCP port 127.0.0.1:18082")]
+    [InlineData("ha.frontends.www.bind += \"10.77.0.11:18082\"", "TCP port 10.77.0.11:18082")]
     [InlineData(Wiki, "site wiki.test")]
     [InlineData("ha.sites.\"shop.test\".aliases = [www.shop.test]", "site www.shop.test")]
     public async Task Removal_of_a_port_or_site_asks_on_a_terminal_and_warns_a_script(string part, string removed)

@@ -113,7 +113,7 @@ public sealed class ExportTests : IDisposable
         _cluster.Files.Write("site/certs/a.pem.key", key.ExportPkcs8PrivateKeyPem());
         var users = _cluster.Files.Write("site/users", "alice:$5$salt$kpa26zwgX83BPSR8d7w93OIXbFt/d3UOTZaAu5vsTM6");
         var applied = await _cluster.ApplyAsync(2, $$"""
-            ha.frontends { sites-http.bind = "127.0.0.1:18081", sites-https.bind = "127.0.0.1:18082" }
+            ha.frontends { sites-http.bind = "10.77.0.11:18081", sites-https.bind = "10.77.0.11:18082" }
             ha.site-defaults.certificate = "{{(namesFolder ? Path.GetDirectoryName(pem) : pem)}}"
             ha.sites."shop.test" { to = "10.0.0.21:80", password-file = "{{users}}" }
             """);

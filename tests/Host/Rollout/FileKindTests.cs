@@ -6,7 +6,7 @@ namespace HaActors.Host.Tests.Rollout;
 public sealed class FileKindTests : IDisposable
 {
     private const string Site =
-        "ha.frontends.sites-http.bind = \"127.0.0.1:18081\", ha.sites.\"a.test\" { to = \"10.0.0.21:80\", https = off";
+        "ha.frontends.sites-http.bind = \"10.77.0.11:18081\", ha.sites.\"a.test\" { to = \"10.0.0.21:80\", https = off";
 
     private readonly RolloutCluster _cluster = new(count: 1);
 

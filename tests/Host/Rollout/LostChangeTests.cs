@@ -10,7 +10,7 @@ public sealed class LostChangeTests : IAsyncLifetime
 {
     private const string Shop = """
         ha.site-defaults.https = off
-        ha.frontends.sites-http.bind = "127.0.0.1:18081"
+        ha.frontends.sites-http.bind = "10.77.0.11:18081"
         ha.sites.shop { to = ["10.0.0.21:80"], rules = ["set-header A 1"] }
 
         """;

@@ -227,13 +227,14 @@ public sealed class MonitorRolloutTests : IDisposable
     private static string Site(string keys)
     {
         var server = keys.StartsWith(Moved, StringComparison.Ordinal) ? "" : "to = \"10.0.0.21:80\"";
-        return "ha.frontends.sites-http.bind = \"127.0.0.1:18081\"\n"
+        return "ha.frontends.sites-http.bind = \"10.77.0.11:18081\"\n"
             + $"ha.site-defaults {{ https = off, monitor = \"/\" }}\nha.sites.\"shop.test\" {{\n{server}\n{keys}\n}}\n";
     }
 
     private async Task<CommandResult> ChangeAsync(string keys, WatchedMonitor after)
     {
-        Assert.True((await _cluster.ApplyAsync(2, Site(""))).Ok);
+        var first = await _cluster.ApplyAsync(2, Site(""));
+        Assert.True(first.Ok, first.Text);
         _cluster.MonitorOf = node => node.Weight == 3 ? after : new(new(MonitorProgress.Passed));
         return await _cluster.ApplyAsync(3, Site(keys));
     }

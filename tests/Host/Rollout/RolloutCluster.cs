@@ -20,6 +20,10 @@ using HaActors.Tests.Shared;
 namespace HaActors.Host.Tests.Rollout;
 
 /// <summary>Nodes with real files, stores, reloaders, agents and coordinators. Network, actors and clock are simulated.</summary>
+/// <remarks>
+/// A reload tries to listen on each new port. Bind new frontends to 10.77.0.11, which only the simulated machine has: on a real address,
+/// the attempts of parallel tests would conflict.
+/// </remarks>
 internal sealed class RolloutCluster : IDisposable
 {
     private readonly string _key;

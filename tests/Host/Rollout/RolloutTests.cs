@@ -195,7 +195,7 @@ public sealed class RolloutTests : IDisposable
     {
         H3.WriteOwnFile("""
             ha.node.local-keys = [ha.frontends.own]
-            ha.frontends.own { bind = ["127.0.0.1:18081"], backend = old }
+            ha.frontends.own { bind = ["10.77.0.11:18081"], backend = old }
             ha.backends.old.servers.s.address = "127.0.0.1:1"
             """);
         await H3.RestartAsync();

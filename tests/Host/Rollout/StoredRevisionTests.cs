@@ -28,7 +28,7 @@ public sealed class StoredRevisionTests : IDisposable
     [InlineData("ha.node.weight = heavy", false)]
     [InlineData("""
         ha.node.local-keys = [ha.frontends.own]
-        ha.frontends.own { bind = ["127.0.0.1:18081"], backend = old }
+        ha.frontends.own { bind = ["10.77.0.11:18081"], backend = old }
         ha.backends.old.servers.s.address = "127.0.0.1:1"
         """, false)]
     public async Task Check_reload_and_start_agree(string ownLines, bool isValid)

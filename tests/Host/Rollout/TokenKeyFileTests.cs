@@ -10,7 +10,7 @@ namespace HaActors.Host.Tests.Rollout;
 /// <summary>The files of <c>jwt</c> in the cluster's revisions.</summary>
 public sealed class TokenKeyFileTests : IDisposable
 {
-    private const string Site = "ha.frontends.sites-http.bind = \"127.0.0.1:18081\", "
+    private const string Site = "ha.frontends.sites-http.bind = \"10.77.0.11:18081\", "
         + "ha.sites.\"a.test\" { to = \"10.0.0.21:80\", https = off, jwt { issuer = i, audience = a, KEY = \"FILE\" } }";
 
     private const string Rule = "ha.frontends.www.rules = [\"jwt issuer i audience a KEY FILE\"]";

@@ -9,7 +9,7 @@ namespace HaActors.Host.Tests.Rollout;
 /// <summary>A cluster that was restarted with a setting which the last release accepted, and which now needs a decision.</summary>
 public sealed class UndecidedRolloutTests : IAsyncLifetime
 {
-    private const string Service = "\nha.services.db { listen = \"127.0.0.1:17000\", to = \"127.0.0.1:7000\" }\n";
+    private const string Service = "\nha.services.db { listen = \"10.77.0.11:17000\", to = \"127.0.0.1:7000\" }\n";
     private const string Undecided = Service + "ha.services.db.allow = []\n";
     private const string Advice = "0.0.0.0/0";
 

@@ -9,7 +9,7 @@ public sealed class EmptiedFileTests : IDisposable
 {
     private const string Banned = "ha.clients.banned = [\"FILE\"]";
     private const string Site = """
-        ha.frontends.sites-http.bind = "127.0.0.1:18081"
+        ha.frontends.sites-http.bind = "10.77.0.11:18081"
         ha.sites."a.test" { to = "10.0.0.21:80", https = off }
         ha.sites."a.test".
         """;

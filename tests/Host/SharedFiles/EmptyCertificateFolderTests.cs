@@ -9,7 +9,7 @@ public sealed class EmptyCertificateFolderTests : IDisposable
 {
     private const string Frontend = "ha.frontends.www.tls.certificates = [\"MAIN\", \"FOLDER\"]";
     private const string Sites = """
-        ha.frontends { sites-http.bind = "127.0.0.1:18081", sites-https.bind = "127.0.0.1:18082" }
+        ha.frontends { sites-http.bind = "10.77.0.11:18081", sites-https.bind = "10.77.0.11:18082" }
         ha.sites."main.test" { to = "10.0.0.21:80", certificate = ["FOLDER", "MAIN"] }
 
         """;

@@ -68,7 +68,7 @@ public sealed class RenamedSiteTests : IDisposable
     }
 
     private string Sites(string hosts) => $$"""
-        ha.frontends { sites-http.bind = "127.0.0.1:18081", sites-https.bind = "127.0.0.1:18082" }
+        ha.frontends { sites-http.bind = "10.77.0.11:18081", sites-https.bind = "10.77.0.11:18082" }
         ha.site-defaults.certificate = "{{_cluster.Files.Folder}}/site.pem"
         {{string.Concat(hosts.Split(' ').Select(host => $"ha.sites.\"{host}\".to = \"10.0.0.21:80\"\n"))}}
         """;

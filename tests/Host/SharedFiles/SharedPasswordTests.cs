@@ -121,7 +121,7 @@ public sealed class SharedPasswordTests : IAsyncLifetime
     {
         await DeleteBobAsync(leftOnH3: "alice bob");
         var text = H3.Coordinator.Export() + $$"""
-            ha.frontends.sites-http.bind = "127.0.0.1:18081"
+            ha.frontends.sites-http.bind = "10.77.0.11:18081"
             ha.sites."a.test" { to = "10.0.0.21:80", https = off, password-file = "{{UserFile}}" }
             """;
 

@@ -10,7 +10,7 @@ namespace HaActors.Host.Tests.Admin.Management;
 /// <summary>The <c>config</c> commands as a tool or another account uses them: without a file that the node reads, and with JSON.</summary>
 public sealed class ScriptedApplyTests : IDisposable
 {
-    private const string Sites = "ha.site-defaults { https = off }\nha.frontends.sites-http.bind = \"127.0.0.1:18081\"\n"
+    private const string Sites = "ha.site-defaults { https = off }\nha.frontends.sites-http.bind = \"10.77.0.11:18081\"\n"
         + "ha.sites.\"shop.test\".to = \"10.0.0.21:80\"\n";
 
     private readonly RolloutCluster _cluster = new();
