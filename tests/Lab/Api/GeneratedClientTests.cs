@@ -57,7 +57,7 @@ public sealed class GeneratedClientTests
             + "ha.backends.app.servers.applied.address = \"10.77.0.11:8082\"";
         LabSite.AppendSharedConfig($$"""
             ha.admin { apply.enabled = on, http.tokens.ci { secret = "{{Secret}}", level = admin } }
-            ha.admin.http.viewers = ["guest:secret"]
+            ha.admin.http.hosts = ["lb.test"]
             ha.cluster.acceptable-pause = 30s
             """);
         site.Lab.Configure($"ha.admin.http.bind = \"*:{LabNode.PagesPort}\"");
