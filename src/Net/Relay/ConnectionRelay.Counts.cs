@@ -50,6 +50,8 @@ public sealed partial class ConnectionRelay
             _drains.Cancel(vip);
         else if (!_drains.OnCounted(vip, connections, _cluster.Switching.Contains(vip)))
             return;
+        else if (FindVip(vip) is { } drained)
+            _afterNextPlan.Add(() => DrainLeftovers(drained));
         Apply();
     }
 

@@ -279,8 +279,8 @@ public sealed partial class ConnectionRelay(
     private VipSettings? FindVip(string name) => _vips.FirstOrDefault(vip => vip.Name == name);
 
     /// <summary>
-    /// Drains the sockets that a killed process has left in the kernel. Without the address they would recognize their segments but could
-    /// not reply, so their clients would hang.
+    /// Drains the sockets that a killed process has left in the kernel, or that were opened between a drain's last count and its end.
+    /// Without the address they would recognize their segments but could not reply, so their clients would hang.
     /// </summary>
     private void DrainLeftovers(VipSettings vip)
     {

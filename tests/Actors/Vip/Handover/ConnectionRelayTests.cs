@@ -389,6 +389,20 @@ public sealed class ConnectionRelayTests : IDisposable
         Assert.Equal(new RelayProof([Peer.Mac], [], IsBlocked: false), _engine.RelayProofs["v1"]);
     }
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    public void Connection_that_opens_after_the_last_count_resumes_the_drain(int lateConnections, bool isHeld)
+    {
+        OwnAndRelease();
+        _kernel.Connections = 0;
+        _relay.Changed += () => _kernel.Connections = _relay.Draining.IsEmpty ? lateConnections : _kernel.Connections;
+
+        _clock.AdvanceSeconds(3);
+
+        Assert.Equal((lateConnections, isHeld), (_kernel.Connections, _kernel.Holds("v1")));
+    }
+
     public void Dispose() => _relay.Dispose();
 
     private void ReportLater(params string[] vips)
