@@ -18,6 +18,19 @@ public sealed class MinimalSystemTests(ITestOutputHelper output)
         using var hosts = LabFixture.Hosts(("lb1", "10.0.0.11/24"), ("lb2", "10.0.0.12/24"));
         using var lb1 = DebianMachine.Boot(tree, "lb1");
         using var lb2 = DebianMachine.Boot(tree, "lb2");
+        try
+        {
+            FollowTutorial(lb1, lb2, deb);
+        }
+        finally
+        {
+            foreach (var machine in new[] { lb1, lb2 })
+                output.WriteLine(machine.Try("date -Ins; journalctl -u haactors -n 60 -o short-precise").Output);
+        }
+    }
+
+    private void FollowTutorial(DebianMachine lb1, DebianMachine lb2, string deb)
+    {
         lb1.Copy(deb, "/var/tmp");
         lb1.Run("mkdir -p artifacts/package; mv /var/tmp/*.deb artifacts/package");
 
